@@ -539,8 +539,8 @@
                         <configuration>
                             <propertyName>coverage.agent</propertyName>
                             <includes>
-                                <include>org.kingcobra.bft.order.*</include>
-                                <include>org.kingcobra.bft.transfer.*</include>
+                                <include>org.kingcobra.bft.internal.order.*</include>
+                                <include>org.kingcobra.bft.internal.transfer.*</include>
                             </includes>
                         </configuration>
                         <executions>

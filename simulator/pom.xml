@@ -81,15 +81,7 @@
                 <directory>../bft-core/src/main/java</directory>
                 <targetPath>planted/sources</targetPath>
                 <includes>
-                    <include>org/kingcobra/bft/*.java</include>
-                    <include>org/kingcobra/bft/host/*.java</include>
-                    <include>org/kingcobra/bft/log/*.java</include>
-                    <include>org/kingcobra/bft/order/*.java</include>
-                    <include>org/kingcobra/bft/replica/*.java</include>
-                    <include>org/kingcobra/bft/reply/*.java</include>
-                    <include>org/kingcobra/bft/state/*.java</include>
-                    <include>org/kingcobra/bft/time/*.java</include>
-                    <include>org/kingcobra/bft/transfer/*.java</include>
+                    <include>org/kingcobra/bft/**/*.java</include>
                 </includes>
             </resource>
             <resource>
@@ -136,8 +128,8 @@
                                 </goals>
                                 <configuration>
                                     <includes>
-                                        <include>org/kingcobra/bft/order/*</include>
-                                        <include>org/kingcobra/bft/transfer/*</include>
+                                        <include>org/kingcobra/bft/internal/order/*</include>
+                                        <include>org/kingcobra/bft/internal/transfer/*</include>
                                     </includes>
                                 </configuration>
                             </execution>
@@ -150,8 +142,8 @@
             <!-- which changes of the ordering protocol the tests notice: docs/testing.md -->
             <id>mutation</id>
             <properties>
-                <mutation.package>org.kingcobra.bft.order</mutation.package>
-                <mutation.tests>org.kingcobra.bft.order.*,org.kingcobra.bft.transfer.*,org.kingcobra.bft.replica.*,org.kingcobra.sim.scenario.*</mutation.tests>
+                <mutation.package>org.kingcobra.bft.internal.order</mutation.package>
+                <mutation.tests>org.kingcobra.bft.internal.order.*,org.kingcobra.bft.internal.transfer.*,org.kingcobra.bft.internal.replica.*,org.kingcobra.sim.scenario.*</mutation.tests>
                 <mutation.threads>2</mutation.threads>
             </properties>
             <build>
@@ -175,7 +167,7 @@
                             <targetTests>${mutation.tests}</targetTests>
                             <excludedTestClasses>
                                 <!-- reads the specification, reaches no code that is changed -->
-                                <param>org.kingcobra.bft.order.SpecificationTest</param>
+                                <param>org.kingcobra.bft.internal.order.SpecificationTest</param>
                             </excludedTestClasses>
                             <additionalClasspathElements>
                                 <additionalClasspathElement>${maven.multiModuleProjectDirectory}/bft-core/target/test-classes</additionalClasspathElement>

@@ -3,8 +3,8 @@ package org.kingcobra.arbiter;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Somebody is accused, in the words of the service that emitted the event.

@@ -13,12 +13,12 @@ import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.arbiter.wire.SentenceList;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.TopicEvent;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 

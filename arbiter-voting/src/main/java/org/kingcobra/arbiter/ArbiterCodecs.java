@@ -17,9 +17,9 @@ import org.kingcobra.arbiter.wire.SeatMessage;
 import org.kingcobra.arbiter.wire.TrackRecordMessage;
 import org.kingcobra.arbiter.wire.TrailMessage;
 import org.kingcobra.arbiter.wire.VerdictMessage;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 
 /** Values as messages of state and answers, and back; what is no value throws {@link IllegalArgumentException}. */

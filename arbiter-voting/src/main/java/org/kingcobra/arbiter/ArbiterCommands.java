@@ -19,8 +19,8 @@ import org.kingcobra.arbiter.wire.SealVote;
 import org.kingcobra.arbiter.wire.StrikeOffArbiter;
 import org.kingcobra.arbiter.wire.SubmitExhibit;
 import org.kingcobra.arbiter.wire.VoteCode;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** The payloads of the arbiters' commands. */
 public final class ArbiterCommands {

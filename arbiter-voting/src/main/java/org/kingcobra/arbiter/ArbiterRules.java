@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import org.kingcobra.arbiter.tally.PanelSize;
 import org.kingcobra.arbiter.tally.Standards;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * How a group's arbiters work; the same on every replica.

@@ -16,16 +16,16 @@ import org.kingcobra.arbiter.wire.SealContribution;
 import org.kingcobra.arbiter.wire.SealVote;
 import org.kingcobra.arbiter.wire.SubmitExhibit;
 import org.kingcobra.arbiter.wire.VoteCode;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.DomainEvent;
-import org.kingcobra.bft.Genesis;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
 
 /**
  * Judges who is accused: keeps the roll of arbiters, opens cases from what the services below emit, seats panels, counts votes,

@@ -1,13 +1,13 @@
 package org.kingcobra.arbiter;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.List;
 import java.util.Set;
 import org.kingcobra.arbiter.Chamber.Turn;
 import org.kingcobra.arbiter.Remembered.Span;
 import org.kingcobra.arbiter.tally.TrackRecord;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;

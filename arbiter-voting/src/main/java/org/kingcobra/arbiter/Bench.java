@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.arbiter.Chamber.Turn;
 import org.kingcobra.arbiter.tally.Vote;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** What arbiters do: they commit to contributions and votes, and reveal them. */
 final class Bench {

@@ -1,8 +1,8 @@
 package org.kingcobra.arbiter;
 
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.model.ClientId;
 
 /** What every part of the service works with. */
 record Chamber(ArbiterRules rules, ArbiterState state, Examiner examiner, Neighbours neighbours) {

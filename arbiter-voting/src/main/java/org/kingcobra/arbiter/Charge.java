@@ -1,9 +1,9 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** Who is accused of what, and how far the evidence for it carries. */
 public record Charge(ClientId accused, Subject subject, EvidenceClass evidenceClass, Offence offence) {

@@ -9,8 +9,8 @@ import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.arbiter.wire.LiftSentence;
 import org.kingcobra.arbiter.wire.SentenceEntry;
 import org.kingcobra.arbiter.wire.SentenceList;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 
 /** Keeps the roll and lifts sentences for the authority, and lets anybody read what is on file. */
 final class Clerk {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.HopPath;
 import org.kingcobra.mac.Ledger;

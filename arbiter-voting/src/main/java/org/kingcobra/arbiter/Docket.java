@@ -1,6 +1,6 @@
 package org.kingcobra.arbiter;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
@@ -14,9 +14,9 @@ import org.kingcobra.arbiter.Chamber.Turn;
 import org.kingcobra.arbiter.Remembered.Span;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.arbiter.wire.JudgedMessage;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.MalformedStateException;

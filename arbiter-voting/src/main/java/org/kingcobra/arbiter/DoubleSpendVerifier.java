@@ -1,9 +1,9 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.ledger.Hop;
 

@@ -1,7 +1,7 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Checks evidence of one kind. Pure: it looks at nothing but the bytes, so that anybody comes to the same finding offline, for

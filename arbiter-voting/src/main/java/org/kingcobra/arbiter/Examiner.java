@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.arbiter.EvidenceVerifier.Conclusion;
 import org.kingcobra.arbiter.wire.AttachedEvidence;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.WorkMeter;
 
 /** Looks at evidence with the verifier of its kind. */

@@ -5,8 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * One piece of evidence in a case file.

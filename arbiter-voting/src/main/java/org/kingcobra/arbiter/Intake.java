@@ -1,6 +1,6 @@
 package org.kingcobra.arbiter;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
@@ -11,9 +11,9 @@ import org.kingcobra.arbiter.Chamber.Turn;
 import org.kingcobra.arbiter.Examiner.Examined;
 import org.kingcobra.arbiter.tally.Judgement;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Takes accusations. Proof convicts at once; a complainant whose evidence does not verify has proved something against herself;

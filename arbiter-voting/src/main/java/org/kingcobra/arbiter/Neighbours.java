@@ -2,10 +2,10 @@ package org.kingcobra.arbiter;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.DomainEvent;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.model.ClientId;
 
 /** What the arbiters need of the services mounted below; called within a command, deterministic. */
 public interface Neighbours {

@@ -1,9 +1,9 @@
 package org.kingcobra.arbiter;
 
 import java.util.List;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A case that is not decided.

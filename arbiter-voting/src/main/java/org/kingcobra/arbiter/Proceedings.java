@@ -1,6 +1,6 @@
 package org.kingcobra.arbiter;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
@@ -15,9 +15,9 @@ import org.kingcobra.arbiter.tally.Ratio;
 import org.kingcobra.arbiter.tally.Tally;
 import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.CaseNotice;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Leases;
 
 /** Takes a case from stage to stage: by its deadlines, or as soon as nobody is awaited any more. */

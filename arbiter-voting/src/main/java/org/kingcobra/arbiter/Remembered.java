@@ -4,7 +4,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.kingcobra.arbiter.Chamber.Turn;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.ReplicatedMap;

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.kingcobra.arbiter.wire.ContradictedReply;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Genesis;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.host.SignedReplies;
-import org.kingcobra.bft.host.SignedReplies.Verified;
-import org.kingcobra.bft.wire.Attestation;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
 
 /**
  * Checks that a replica signed answers to a batch which f+1 others contradict, or nonsense, which needs no others. That proves a fault and no

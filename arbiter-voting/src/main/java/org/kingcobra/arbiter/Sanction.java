@@ -1,6 +1,6 @@
 package org.kingcobra.arbiter;
 
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * What was done to somebody.

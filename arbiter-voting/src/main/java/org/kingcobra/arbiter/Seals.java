@@ -2,8 +2,8 @@ package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.arbiter.tally.Vote;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** Commitments. Each binds the case and its arbiter, so that it is worth nothing in another case or another's hand. */
 public final class Seals {

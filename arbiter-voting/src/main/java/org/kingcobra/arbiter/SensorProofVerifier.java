@@ -1,9 +1,9 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.service.EquivocationProof;
 
 /** Checks that a sensor signed something else to a receiver than it sent the order. */
@@ -13,7 +13,7 @@ public final class SensorProofVerifier implements EvidenceVerifier {
     private final Digest group;
     private final SignatureCheck signatures;
 
-    /** @param group {@link org.kingcobra.bft.Genesis#groupId()} */
+    /** @param group {@link org.kingcobra.bft.model.Genesis#groupId()} */
     public SensorProofVerifier(Digest group, SignatureCheck signatures) {
         this.group = group;
         this.signatures = signatures;

@@ -1,6 +1,6 @@
 package org.kingcobra.arbiter;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.collect.ImmutableList;
 import java.util.List;
@@ -12,8 +12,8 @@ import org.kingcobra.arbiter.tally.Judgement;
 import org.kingcobra.arbiter.tally.Jury;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.arbiter.tally.TrackRecord;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
 
 /** The end of a case: records are kept, sanctions carried out, the verdict stored and published. */
 final class Sentencing {

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * What an accusation is about, such as {@code coin 17} or {@code request 5f...}: accusations of one participant about one

@@ -2,7 +2,7 @@ package org.kingcobra.arbiter;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Where a disputed coin has been.

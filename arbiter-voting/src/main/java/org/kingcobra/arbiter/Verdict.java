@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.arbiter.tally.Vote;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * What became of a case, with all that it rests on.

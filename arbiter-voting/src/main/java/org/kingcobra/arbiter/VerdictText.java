@@ -3,8 +3,8 @@ package org.kingcobra.arbiter;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
 
 /** A verdict in words: what was found, on which evidence, by whom, how surely, and what would change it. Deterministic. */
 public final class VerdictText {

@@ -1,6 +1,6 @@
 package org.kingcobra.request;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package org.kingcobra.request;
 
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.model.ClientId;
 
 /** One command under execution: who asks, when, and what it may cause. */
 record Call(Ordered command, Context context) {

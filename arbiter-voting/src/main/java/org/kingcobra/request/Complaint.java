@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.request.wire.ReportProblem;
 
 /** What a problem report says: whom it accuses, over which request if any, and what is attached. */

@@ -2,8 +2,8 @@ package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.wire.Acknowledge;
 import org.kingcobra.request.wire.Claim;
 import org.kingcobra.request.wire.CreateQueue;

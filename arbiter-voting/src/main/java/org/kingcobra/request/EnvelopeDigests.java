@@ -1,8 +1,8 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The digest of the envelope at hand, made once for all its operations: made for each of thousands, it would be the square of what

@@ -1,6 +1,6 @@
 package org.kingcobra.request;
 
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;

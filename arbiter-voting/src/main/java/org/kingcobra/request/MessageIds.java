@@ -1,10 +1,10 @@
 package org.kingcobra.request;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Makes the message ids of one boot of a node, for a client program. Safe for use from many threads. The clock is asked once,

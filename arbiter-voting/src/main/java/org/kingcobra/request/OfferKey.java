@@ -1,7 +1,7 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.request.wire.OfferKeyState;
 

@@ -2,8 +2,8 @@ package org.kingcobra.request;
 
 import java.util.Optional;
 import java.util.function.Function;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.StateSpace;

@@ -3,8 +3,8 @@ package org.kingcobra.request;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Somebody says that a participant did her wrong: testimony, whatever is attached. If a request is named, the two are its buyer

@@ -1,7 +1,7 @@
 package org.kingcobra.request;
 
 import java.util.HexFormat;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /** The names under which the market pushes to clients of the group. */
 public final class Pushes {

@@ -1,6 +1,6 @@
 package org.kingcobra.request;
 
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Something that the market keeps no longer although its owner did not ask for that: nobody had used it for long, or all places were

@@ -1,8 +1,8 @@
 package org.kingcobra.request;
 
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;

@@ -2,13 +2,13 @@ package org.kingcobra.request;
 
 import java.util.Optional;
 import java.util.Set;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.EscrowId;

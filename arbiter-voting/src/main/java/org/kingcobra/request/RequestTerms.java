@@ -2,8 +2,8 @@ package org.kingcobra.request;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * What buyer and provider agreed to: the provider by her registered quote, the buyer by her request.

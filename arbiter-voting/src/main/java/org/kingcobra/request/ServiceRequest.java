@@ -3,8 +3,8 @@ package org.kingcobra.request;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.request.wire.RequestEntry;
 

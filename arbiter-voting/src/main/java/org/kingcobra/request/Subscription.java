@@ -1,6 +1,6 @@
 package org.kingcobra.request;
 
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.request.wire.MemberState;
 

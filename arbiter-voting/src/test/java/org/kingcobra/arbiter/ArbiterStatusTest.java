@@ -42,12 +42,12 @@ import org.kingcobra.arbiter.ArbiterProgram.Strategy;
 import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.arbiter.wire.DocketPage;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 

@@ -105,7 +105,8 @@ class ArchitectureTest {
             .resideInAnyPackage(OURS)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.kingcobra.bft.runtime..", "org.kingcobra.bft.bftsmart..", "bftsmart..");
+            .resideInAnyPackage(
+                    "org.kingcobra.bft.internal.runtime..", "org.kingcobra.bft.internal.bftsmart..", "bftsmart..");
 
     @ArchTest
     static final ArchRule PACKAGES_FORM_NO_CYCLE =

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.arbiter.ArbiterProgram.Strategy;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.Identity;
 
 /** The first arbiter of a village sends what the second sends, seals and reveals alike. */
 final class CopyingArbiter {

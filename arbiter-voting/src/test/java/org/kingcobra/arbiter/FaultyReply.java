@@ -1,7 +1,7 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /** A kind of evidence for tests: whoever is named in it signed a reply that f+1 others contradict. */
 final class FaultyReply implements EvidenceVerifier {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.TopicEvent;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** Clients of one replica in the calling thread; what is published reaches those who subscribed when {@link Wire#deliver} is called. */
 record InThreadClient(Wire wire, Identity identity) implements Client {

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.EvidenceVerifier.Conclusion;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Genesis;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.host.MerkleTree;
-import org.kingcobra.bft.host.ServiceHarness;
-import org.kingcobra.bft.host.SignedReplies;
-import org.kingcobra.bft.wire.Attestation;
-import org.kingcobra.bft.wire.EnvelopeReply;
-import org.kingcobra.bft.wire.Leaf;
-import org.kingcobra.bft.wire.OperationResult;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
 
 class ReplicaFaultVerifierTest {
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.ArbiterClient.Sentence;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Identity;
 
 /** A refusal of service has a term, and the authority can lift it. */
 class SentenceTest {

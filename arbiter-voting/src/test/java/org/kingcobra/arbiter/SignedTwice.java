@@ -4,15 +4,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.host.Envelope;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.EnvelopeCheck;
-import org.kingcobra.bft.host.EnvelopeSigner;
-import org.kingcobra.bft.host.ServiceHarness;
-import org.kingcobra.bft.wire.MapEntry;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.internal.wire.MapEntry;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 
 /** A kind of proof for tests, with real signatures: two operations under one number. */
 final class SignedTwice implements EvidenceVerifier {

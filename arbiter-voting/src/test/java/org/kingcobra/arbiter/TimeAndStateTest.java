@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.ArbiterProgram.Strategy;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** Deadlines, silence, undoing, snapshots. */
 class TimeAndStateTest {

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.arbiter.ArbiterRules.Windows;
 import org.kingcobra.arbiter.tally.Vote;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** A small world: an authority, arbiters, and people who accuse each other. */
 final class Village {

@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Identity;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Identity;
 
 /** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */
 class CrowdTest {

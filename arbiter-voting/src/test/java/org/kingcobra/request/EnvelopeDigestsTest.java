@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.model.Digest;
 
 class EnvelopeDigestsTest {
     private final EnvelopeDigests digests = new EnvelopeDigests();

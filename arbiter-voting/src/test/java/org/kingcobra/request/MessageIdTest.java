@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 class MessageIdTest {
     private static final MessageId ID = new MessageId(0xcafe0001, 0x18f3c2a1b4dL, (5L << 30) | 7);

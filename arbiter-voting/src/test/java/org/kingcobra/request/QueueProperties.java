@@ -18,8 +18,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.Statistics;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Status;
+import org.kingcobra.bft.model.Identity;
 
 /** The replicated queue against an {@link ArrayDeque} that knows leases. */
 class QueueProperties {

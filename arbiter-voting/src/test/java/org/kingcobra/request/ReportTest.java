@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.model.ClientId;
 
 class ReportTest {
     private final MarketBench bench = MarketBench.withSally();

@@ -26,8 +26,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.statistics.Statistics;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 

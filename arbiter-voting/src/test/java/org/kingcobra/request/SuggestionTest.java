@@ -8,7 +8,7 @@ import static org.kingcobra.request.MarketBench.done;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
 
 class SuggestionTest {
     private final MarketBench bench = MarketBench.empty();

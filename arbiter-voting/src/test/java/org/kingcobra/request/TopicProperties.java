@@ -15,8 +15,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 
 class TopicProperties {
     private static final List<Identity> PUBLISHERS = List.of(BELLA, BORIS, SALLY);

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.DomainEvent;
 import org.kingcobra.bft.HostStatus;
@@ -12,6 +11,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.model.ClientId;
 
 /** A service mounted above the market: hears everything, refuses one kind of event if told to, and sanctions. */
 final class Witness implements Service {

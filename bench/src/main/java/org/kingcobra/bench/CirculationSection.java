@@ -9,8 +9,8 @@ import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.runtime.ClientOptions;
 import org.kingcobra.mac.Ledger;
 
 /** Many coins among many people, every move signed by whoever holds the coin; nobody else takes part. */

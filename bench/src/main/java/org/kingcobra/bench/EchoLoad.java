@@ -1,7 +1,7 @@
 package org.kingcobra.bench;
 
 import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bft.runtime.ClientOptions;
+import org.kingcobra.bft.ClientOptions;
 
 /** How ordered operations are asked for, on our side and on the peer's alike. */
 enum EchoLoad {

@@ -11,9 +11,9 @@ import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.crypto.Identities;
 
 /** Ordered operations that do nothing, through our own client and signed, beside the bare artifact. */
 final class EchoSection implements Section {

@@ -9,12 +9,12 @@ import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.peer.BareGroup;
 import org.kingcobra.bench.peer.BundledClients;
 import org.kingcobra.bench.peer.Injector;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.EngineSettings;
+import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.engine.EngineSettings;
-import org.kingcobra.bft.runtime.ClientOptions;
-import org.kingcobra.bft.runtime.GroupOptions;
-import org.kingcobra.bft.runtime.Replicas;
+import org.kingcobra.bft.Replicas;
 
 /** What the sections share: how much is measured, and one bare group of the peer, started when somebody first asks for it. */
 final class Stage implements AutoCloseable {

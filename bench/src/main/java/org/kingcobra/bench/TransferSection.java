@@ -5,8 +5,8 @@ import java.util.List;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.runtime.ClientOptions;
 import org.kingcobra.mac.Ledger;
 
 /**

@@ -19,7 +19,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyThePeersAndTheAdapterKnowTheArtifact = noClasses()
             .that()
-            .resideOutsideOfPackages(BENCH + ".peer", "org.kingcobra.bft.bftsmart", "bftsmart..")
+            .resideOutsideOfPackages(BENCH + ".peer", "org.kingcobra.bft.internal.bftsmart", "bftsmart..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("bftsmart..");
@@ -27,10 +27,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyThePeersTakeFromTheAdapter = noClasses()
             .that()
-            .resideOutsideOfPackages(BENCH + ".peer", "org.kingcobra.bft.bftsmart", "bftsmart..")
+            .resideOutsideOfPackages(BENCH + ".peer", "org.kingcobra.bft.internal.bftsmart", "bftsmart..")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("org.kingcobra.bft.bftsmart");
+            .resideInAPackage("org.kingcobra.bft.internal.bftsmart");
 
     @ArchTest
     static final ArchRule nobodyImportsTheBench = noClasses()

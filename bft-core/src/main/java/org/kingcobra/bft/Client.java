@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
 
 /**
  * One identity's access to a group. Each operation executes exactly once; operations that travel in one envelope execute in the

@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.kingcobra.bft.model.ClientId;
 
 /** What a service may do beside changing its own state while it executes a command. */
 public interface Context {

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.kingcobra.bft.host.Limits;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.StateSpace;
 
 /**

@@ -2,6 +2,8 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.kingcobra.bft.model.ClientId;
+
 /**
  * The name of one operation, for ever: what makes a retry safe (docs/PROTOCOL.md, rule 16).
  *

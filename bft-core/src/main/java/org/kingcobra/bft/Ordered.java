@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * One command at its place in the group's order, its signature checked.

@@ -2,6 +2,9 @@ package org.kingcobra.bft;
 
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 
 /** A running group of replicas. All methods are safe to call from any thread. */

@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import java.util.SortedMap;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Where a replica is: two correct replicas with equal sequences have equal chain heads and state roots.

@@ -22,7 +22,7 @@ import java.io.Serializable;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.kingcobra.bft.order.Message;
+import org.kingcobra.bft.internal.order.Message;
 
 /** The package table, held by a test: who may touch the world outside, and who may know whom. */
 @AnalyzeClasses(

@@ -5,9 +5,9 @@ import static com.google.common.base.Preconditions.checkState;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /**
  * Coins that the ledger has set aside for one payment slip, which is signed by naming its receiver. That is possible once, and only in

@@ -1,6 +1,6 @@
 package org.kingcobra.mac;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;

@@ -3,8 +3,8 @@ package org.kingcobra.mac;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.UUID;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A coin of one ledger, by the number that its mint gave it.

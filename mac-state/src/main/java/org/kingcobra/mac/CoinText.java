@@ -5,8 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.UUID;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.host.Decoded;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.mac.wire.Currency;
 import org.kingcobra.mac.wire.TypedCurrency;
 

@@ -2,10 +2,10 @@ package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.crypto.SignatureCheck;
-import org.kingcobra.bft.host.Decoded;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.Participants;
 import org.kingcobra.mac.ledger.RecordProof;

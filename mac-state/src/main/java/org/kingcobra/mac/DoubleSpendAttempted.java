@@ -1,8 +1,8 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Somebody signed a payment slip for a coin and gave the coin to somebody else.

@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import com.google.common.primitives.ImmutableLongArray;
 import java.util.stream.LongStream;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.wire.EscrowState;
 

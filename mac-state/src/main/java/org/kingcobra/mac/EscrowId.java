@@ -4,9 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
-import org.kingcobra.bft.ByteStrings;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.ByteStrings;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 

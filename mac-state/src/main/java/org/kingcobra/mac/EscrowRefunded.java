@@ -1,7 +1,7 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Coins in escrow went back to the payer, by the payee's own command or at the deadline.

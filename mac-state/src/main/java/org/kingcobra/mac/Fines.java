@@ -1,11 +1,11 @@
 package org.kingcobra.mac;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;

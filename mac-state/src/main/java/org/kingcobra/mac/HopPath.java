@@ -3,7 +3,7 @@ package org.kingcobra.mac;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.List;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * A coin's newest holders without any proof, for services above the ledger, which believe its state.

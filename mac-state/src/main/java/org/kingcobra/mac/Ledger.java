@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -12,6 +11,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.StakeRegistry;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.SpendColumns.Shape;
 import org.kingcobra.mac.wire.EscrowName;
@@ -35,7 +35,7 @@ public final class Ledger implements Service, StakeRegistry {
     private static final int RECEIVER_STEPS = 192;
 
     private final LedgerState state;
-    private final Openings openings;
+    private final StateRootProofs openings;
     private final SpendColumns columns = new SpendColumns();
     private final Minting minting;
     private final Transfers transfers;
@@ -54,7 +54,7 @@ public final class Ledger implements Service, StakeRegistry {
     /** With another rule of transfer: tests plant their bugs here. */
     Ledger(LedgerConfiguration configuration, StateSpace space, TransferRule.Factory rules) {
         state = new LedgerState(configuration, space);
-        openings = new Openings(space);
+        openings = new StateRootProofs(space);
         TransferRule rule = rules.create(state);
         minting = new Minting(state);
         transfers = new Transfers(state, rule, columns);

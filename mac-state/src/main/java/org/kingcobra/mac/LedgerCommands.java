@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.wire.BalanceQuery;
 import org.kingcobra.mac.wire.EscrowName;
 import org.kingcobra.mac.wire.Hold;

@@ -1,7 +1,7 @@
 package org.kingcobra.mac;
 
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.SpaceRoots;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.Participants;

@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * A coin in one's hand. Moving it uses the handle up, as with an object that was moved from: there is no copy, and to touch it

@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Several coins to several receivers in one command: a payment with its change, say. Paying takes the coins out of the hand;

@@ -1,8 +1,8 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopKind;

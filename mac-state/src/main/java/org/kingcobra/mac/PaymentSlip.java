@@ -6,11 +6,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.crypto.SignatureCheck;
-import org.kingcobra.bft.host.Decoded;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 

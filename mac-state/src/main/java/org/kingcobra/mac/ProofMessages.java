@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.ledger.RecordProof;
 import org.kingcobra.mac.wire.RecordProofMessage;
 

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.wire.BalanceQuery;
 import org.kingcobra.mac.wire.BalanceReply;
@@ -46,9 +46,9 @@ final class Queries {
 
     private final LedgerState state;
     private final Escrows escrows;
-    private final Openings openings;
+    private final StateRootProofs openings;
 
-    Queries(LedgerState state, Escrows escrows, Openings openings) {
+    Queries(LedgerState state, Escrows escrows, StateRootProofs openings) {
         this.state = state;
         this.escrows = escrows;
         this.openings = openings;
@@ -165,7 +165,7 @@ final class Queries {
                 + state.coins.count()
                 + state.participants.size()
                 + (long) ESCROW_STEPS * escrows.all().size();
-        state.work.spend(Math.min(steps, Openings.STEPS_MAX));
+        state.work.spend(Math.min(steps, StateRootProofs.STEPS_MAX));
         return trail(
                 query,
                 trail -> openings.open(nowMicros, steps)

@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.Participants;
 
 /** The receivers that a command names, by participant number or by place in its table, as participant numbers. */

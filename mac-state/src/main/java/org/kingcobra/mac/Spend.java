@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * This coin, at this hop, to this receiver: what its holder signs. Two of them with one coin and hop and different receivers prove

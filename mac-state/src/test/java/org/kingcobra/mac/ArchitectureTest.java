@@ -100,7 +100,8 @@ class ArchitectureTest {
             .resideInAPackage("org.kingcobra.mac.ledger..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.kingcobra.mac", "org.kingcobra.mac.wire", "org.kingcobra.bft.host..");
+            .resideInAnyPackage(
+                    "org.kingcobra.mac", "org.kingcobra.mac.wire", "org.kingcobra.bft.internal.execution..");
 
     @ArchTest
     static final ArchRule packagesFormNoCycle =

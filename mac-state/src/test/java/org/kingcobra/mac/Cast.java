@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Identity;
 
 /** A ledger with a mint and a few people, for tests to tell stories with. */
 final class Cast {

@@ -11,9 +11,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Identity;
 
 class EscrowTest {
     private static final long DEADLINE_MICROS = 1_000_000;

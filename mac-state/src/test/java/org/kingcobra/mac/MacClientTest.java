@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.model.Identity;
 
 class MacClientTest {
     private final Cast cast = Cast.withThreeCoins();

@@ -3,23 +3,23 @@ package org.kingcobra.mac;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.DomainEvent;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.wire.EnvelopeBody;
-import org.kingcobra.bft.wire.SignedEnvelope;
 
 /** A ledger without a host: no signatures, so that a property can run a million operations. */
 final class PureLedger {

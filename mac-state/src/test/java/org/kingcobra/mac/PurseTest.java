@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientFolder;
 import org.kingcobra.bft.ClientMemory;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
@@ -33,7 +33,7 @@ import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
-import org.kingcobra.bft.runtime.ClientFolder;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.MacClient.Outcome;
 import org.kingcobra.mac.MacClient.Settled;
 

@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 
@@ -112,7 +112,7 @@ class ServicesAboveTest {
 
     @Test
     void whereTheDenominationsAreTooLargeAFineTakesLess() {
-        Cast coarse = new Cast(org.kingcobra.bft.host.ServiceHarness.with(
+        Cast coarse = new Cast(org.kingcobra.bft.internal.execution.ServiceHarness.with(
                 Ledger.mount(new LedgerConfiguration(Cast.MINT.id(), 1_000, List.of(10L, 50L))), above.mount()));
         coarse.done(Cast.MINT, LedgerCommands.mint(50, 1, ALICE.id()));
         above.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 9, cause);

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.SpaceRoots;
 import org.kingcobra.bft.state.StateSpace;
@@ -136,12 +136,12 @@ class TrailProofTest {
     /** No client can pay for it there. */
     @Test
     void aVeryLargeStateIsOpenedOnceASecond() {
-        Openings openings = new Openings(new StateSpace("large", new Journal()));
-        long large = Openings.STEPS_MAX + 1;
+        StateRootProofs openings = new StateRootProofs(new StateSpace("large", new Journal()));
+        long large = StateRootProofs.STEPS_MAX + 1;
         assertTrue(openings.open(1_000, large).isPresent());
         assertFalse(openings.open(1_000, large).isPresent());
-        assertFalse(openings.open(999 + Openings.INTERVAL_MICROS, large).isPresent());
-        assertTrue(openings.open(1_000 + Openings.INTERVAL_MICROS, large).isPresent());
+        assertFalse(openings.open(999 + StateRootProofs.INTERVAL_MICROS, large).isPresent());
+        assertTrue(openings.open(1_000 + StateRootProofs.INTERVAL_MICROS, large).isPresent());
     }
 
     @Test

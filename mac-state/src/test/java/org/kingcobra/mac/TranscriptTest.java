@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Identity;
 
 /**
  * Runs the stories under {@code src/test/resources/transcripts}: a line {@code > who command} and the reply that is expected under
@@ -132,14 +132,14 @@ class TranscriptTest {
                         trail.holders().stream().map(TranscriptTest::name).toList()) + " <- mint";
     }
 
-    private static String name(org.kingcobra.bft.ClientId id) {
+    private static String name(org.kingcobra.bft.model.ClientId id) {
         return List.of("mint", "alice", "bob", "carol", "dave").stream()
                 .filter(name -> ServiceHarness.identity(name).id().equals(id))
                 .findFirst()
                 .orElse("somebody");
     }
 
-    private static org.kingcobra.bft.ClientId id(List<String> words, int at) {
+    private static org.kingcobra.bft.model.ClientId id(List<String> words, int at) {
         return ServiceHarness.identity(words.get(at)).id();
     }
 

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.model.Identity;
 
 /** The bytes of every command, for ever: what was signed once must be read the same way by every later version. */
 class WireTest {

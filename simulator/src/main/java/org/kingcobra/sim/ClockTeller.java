@@ -2,11 +2,11 @@ package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.Identity;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.EnvelopeSigner;
-import org.kingcobra.bft.host.HostCommands;
-import org.kingcobra.bft.replica.ReplicaNode;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.kernel.SimClock;
 
 /**

@@ -2,7 +2,7 @@ package org.kingcobra.sim;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.bft.log.Durability;
+import org.kingcobra.bft.Durability;
 
 /**
  * How replicas are run.

@@ -3,17 +3,17 @@ package org.kingcobra.sim;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Certificate;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.ReadMark;
-import org.kingcobra.bft.order.SignedStopData;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
-import org.kingcobra.bft.transfer.Manifest;
-import org.kingcobra.bft.transfer.TransferMessage;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Eight bytes that tell a message from others: of which type it is and what it says, the same on every Java machine. No protection

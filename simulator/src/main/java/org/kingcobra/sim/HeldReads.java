@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.kingcobra.bft.order.FastRead;
+import org.kingcobra.bft.internal.order.FastRead;
 
 /** Reads that a replica cannot answer yet: of each client the newest, since a client who asks again has given up what it asked before. */
 final class HeldReads {

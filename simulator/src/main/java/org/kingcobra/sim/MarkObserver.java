@@ -3,15 +3,15 @@ package org.kingcobra.sim;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.engine.DecidedBatch;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.fault.DiskOutcome;
 
 /** Notes which paths of the protocol a run has taken. */
@@ -43,7 +43,7 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         silent.add(seat);
     }
 
@@ -116,7 +116,7 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void held(long atMicros, int seat, Holdings holdings) {
+    public void held(long atMicros, int seat, ResourceUsage holdings) {
         if (!group.replica(seat).hears()) {
             stuck.add(seat);
         } else if (stuck.remove(seat) && !group.isByzantine(seat)) {

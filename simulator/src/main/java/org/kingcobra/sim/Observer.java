@@ -1,13 +1,13 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.engine.DecidedBatch;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Check.Read;
@@ -26,7 +26,7 @@ public interface Observer {
     default void arrived(int seat, ByteString envelope) {}
 
     /** A replica starts with what its disk holds. */
-    default void began(long atMicros, int seat, Life life) {}
+    default void began(long atMicros, int seat, Incarnation life) {}
 
     /** A replica, which may be Byzantine, executed the next batch. */
     default void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {}
@@ -79,7 +79,7 @@ public interface Observer {
     default void diverged(long atMicros, int seat, long sequence) {}
 
     /** What a replica keeps in memory, now and then. */
-    default void held(long atMicros, int seat, Holdings holdings) {}
+    default void held(long atMicros, int seat, ResourceUsage holdings) {}
 
     /** A planned crash comes, as the replica is doing what it was to come at. */
     default void struck(long atMicros, int seat, Occasion when) {}

@@ -1,8 +1,8 @@
 package org.kingcobra.sim;
 
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.transfer.TransferMessage;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.fault.Occasion;
 
 /** What a replica is doing, by what it sends; {@link Occasion#AT_ONCE} where that is nothing in particular. */

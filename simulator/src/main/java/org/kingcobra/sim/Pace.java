@@ -1,6 +1,6 @@
 package org.kingcobra.sim;
 
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings;
 
 /**
  * How fast a {@link SimClient} is.

@@ -2,8 +2,8 @@ package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.host.SignedReplies;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.SignedReplies;
 
 /** Signs what a simulated replica answers, and sends it to whoever has asked or hears the events of a topic. */
 final class ReplyRoute {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.engine.DecidedBatch;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Ending;
 import org.kingcobra.sim.check.Check.Executed;
@@ -86,7 +86,7 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         checks.began(atMicros, seat, life);
     }
 
@@ -179,7 +179,7 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void held(long atMicros, int seat, Holdings holdings) {
+    public void held(long atMicros, int seat, ResourceUsage holdings) {
         checks.held(atMicros, seat, holdings);
     }
 

@@ -6,9 +6,9 @@ import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.GroupSize;
-import org.kingcobra.bft.log.Durability;
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.Window;
 

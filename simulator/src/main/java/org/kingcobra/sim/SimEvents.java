@@ -6,10 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.TopicEvent;
-import org.kingcobra.bft.reply.ReplyCollector;
-import org.kingcobra.bft.wire.Leaf;
-import org.kingcobra.bft.wire.PublishedEvent;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.client.ReplyCollector;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.PublishedEvent;
+import org.kingcobra.bft.internal.wire.SignedReply;
 
 /** What a client hears of topics: an event as soon as f+1 replicas have signed it, unless a later one of the topic was there before. */
 final class SimEvents {

@@ -3,13 +3,13 @@ package org.kingcobra.sim;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.MessageCodec;
-import org.kingcobra.bft.transfer.TransferCodec;
-import org.kingcobra.bft.transfer.TransferMessage;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /**

@@ -3,10 +3,10 @@ package org.kingcobra.sim;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.ReadResults;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.FastRead.Next;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.ReadResults;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.FastRead.Next;
 import org.kingcobra.sim.check.Check.Read;
 
 /** A client's questions outside the order, one at a time, by the shipped rule of {@link FastRead}; what fails is to be ordered. */

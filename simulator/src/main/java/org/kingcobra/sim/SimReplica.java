@@ -4,30 +4,30 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.engine.DecidedBatch;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.EnvelopeSigner;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.host.HostCommands;
-import org.kingcobra.bft.host.HostValidation;
-import org.kingcobra.bft.host.ReplicaHost;
-import org.kingcobra.bft.log.LogSettings;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.OrderingReplica;
-import org.kingcobra.bft.order.Replica;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Validation.Verdict;
-import org.kingcobra.bft.replica.Holdings;
-import org.kingcobra.bft.replica.NodeParts;
-import org.kingcobra.bft.replica.ReplicaNode;
-import org.kingcobra.bft.replica.Start;
-import org.kingcobra.bft.replica.Surroundings;
-import org.kingcobra.bft.transfer.TransferMessage;
-import org.kingcobra.bft.transfer.TransferSettings;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.HostValidation;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.log.LogSettings;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.Replica;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.internal.replica.ReplicaConfig;
+import org.kingcobra.bft.internal.replica.ReplicaIo;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Facts;
 import org.kingcobra.sim.kernel.SimClock;
@@ -48,7 +48,7 @@ final class SimReplica {
     private final int seat;
     private final SimClock clock;
     private final HostValidation validation;
-    private final NodeParts parts;
+    private final ReplicaConfig parts;
     private final SimDisk disk;
     private Outbox outbox;
     private Optional<ReplicaNode> node = Optional.empty();
@@ -73,7 +73,7 @@ final class SimReplica {
         this.validation = new HostValidation(group.parties().envelopes(), () -> node().host());
         Replica replica =
                 new Replica(group.parties().membership(), seat, group.parties().replica(seat));
-        this.parts = new NodeParts(
+        this.parts = new ReplicaConfig(
                 replica,
                 group.settings(),
                 TRANSFER,
@@ -108,7 +108,7 @@ final class SimReplica {
     void start() {
         LogSettings log = new LogSettings(group.parties().groupId().bytes(), group.chance(seat), Facts.SEGMENT_BYTES);
         Digest nonce = Digest.hasher().add(seat).add(group.chance(seat)).digest();
-        Optional<Start> start = Start.from(disk, log, group.deployment().durability(), parts, nonce);
+        Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
         if (start.isPresent()) {
             lives++;
             latestLife = start.get().life().nonce();
@@ -170,7 +170,7 @@ final class SimReplica {
     }
 
     /** What it keeps, while it runs. */
-    Optional<Holdings> holdings() {
+    Optional<ResourceUsage> holdings() {
         return node.map(ReplicaNode::holdings);
     }
 
@@ -290,7 +290,7 @@ final class SimReplica {
         }
     }
 
-    private final class World implements Surroundings {
+    private final class World implements ReplicaIo {
         private final long life;
         private Optional<SimMessage.Ordering> latest = Optional.empty();
 

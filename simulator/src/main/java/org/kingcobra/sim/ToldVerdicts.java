@@ -1,9 +1,9 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Validation;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.model.Digest;
 
 /** A replica's rules for batches, and somebody who is told of each verdict on a sequence. */
 record ToldVerdicts(Validation rules, Listener listener) implements Validation {

@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.crypto.Identities;
-import org.kingcobra.bft.runtime.Replicas;
 
 class QuickstartIT {
     // quickstart

@@ -1,9 +1,9 @@
 package org.kingcobra.sim;
 
-import org.kingcobra.bft.engine.DecidedBatch;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.sim.kernel.SimNetwork;
 
 /** Crashes a leader, or whoever is about to lead, at one step of the protocol, when so many peers were told of it. */

@@ -45,8 +45,10 @@ class ArchitectureTest {
                     "org.kingcobra.arbiter..");
 
     @ArchTest
-    static final ArchRule NOBODY_IMPORTS_THE_ARTIFACT =
-            noClasses().should().dependOnClassesThat().resideInAnyPackage("bftsmart..", "org.kingcobra.bft.bftsmart..");
+    static final ArchRule NOBODY_IMPORTS_THE_ARTIFACT = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("bftsmart..", "org.kingcobra.bft.internal.bftsmart..");
 
     @ArchTest
     static final ArchRule TEST_TOOLS_STAY_WHERE_THEY_ARE_OPTIONAL = noClasses()

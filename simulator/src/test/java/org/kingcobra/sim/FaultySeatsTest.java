@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 class FaultySeatsTest {
     private static final Digest FIRST = Digest.ZERO;

@@ -10,20 +10,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Certificate;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.ReadMark;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.SignedStopData;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
-import org.kingcobra.bft.transfer.Manifest;
-import org.kingcobra.bft.transfer.TransferMessage;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
 
 /** Messages that differ in their type or in anything that they say have different fingerprints. */
 class FingerprintTest {

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.ReadMark;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.ReadMark;
 
 class HeldReadsTest {
     private final HeldReads held = new HeldReads();

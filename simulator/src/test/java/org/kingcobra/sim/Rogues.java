@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
-import org.kingcobra.bft.host.Envelope;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.EnvelopeSigner;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check.Signed;
 
 /** Whoever sends what no client of the group would, under keys of its own or under none. */

@@ -10,11 +10,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.engine.DecidedBatch;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.transfer.TransferMessage;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
 
 /** What has arrived of what liars said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */
 public final class SaidByLiars implements Observer {

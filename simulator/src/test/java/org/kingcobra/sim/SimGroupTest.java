@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.Invariants;
-import org.kingcobra.bft.log.Durability;
-import org.kingcobra.bft.order.OrderSettings;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.workload.Size;
@@ -96,7 +96,7 @@ class SimGroupTest {
         SimGroup group = group(1, 4);
         group.observe(new Observer() {
             @Override
-            public void held(long atMicros, int seat, Holdings holdings) {
+            public void held(long atMicros, int seat, ResourceUsage holdings) {
                 Invariants.check(seat != 2, "a slip that shows in seat %s only", seat);
             }
         });
@@ -116,7 +116,7 @@ class SimGroupTest {
             SimGroup group = group(1, 4);
             group.observe(new Observer() {
                 @Override
-                public void held(long atMicros, int seat, Holdings holdings) {
+                public void held(long atMicros, int seat, ResourceUsage holdings) {
                     if (seat == 2) {
                         throw bug;
                     }

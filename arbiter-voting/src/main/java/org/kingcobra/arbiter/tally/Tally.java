@@ -1,6 +1,6 @@
 package org.kingcobra.arbiter.tally;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.Collection;
 import java.util.Collections;

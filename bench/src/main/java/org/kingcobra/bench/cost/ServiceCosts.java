@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.host.Limits;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 
 /** The commands of one service, each with the dearest envelope that a client may send, for {@link CostTable} to measure. */
 public final class ServiceCosts {

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.runtime.ClientOptions;
-import org.kingcobra.bft.runtime.GroupOptions;
-import org.kingcobra.bft.runtime.Replicas;
+import org.kingcobra.bft.Replicas;
 
 /**
  * Kills one replica of a fresh group under load, again and again: nothing that was acknowledged may be lost, nothing may act

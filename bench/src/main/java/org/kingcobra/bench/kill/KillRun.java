@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.crypto.Identities;
 
 /** Clients that keep a group busy while one of its replicas dies. */
 final class KillRun {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bft.bftsmart.QuietOutput;
+import org.kingcobra.bft.internal.bftsmart.QuietOutput;
 
 /**
  * Four replicas of the bare artifact in this process, with an echo service. Nothing of ours is between: no guard, no signatures,

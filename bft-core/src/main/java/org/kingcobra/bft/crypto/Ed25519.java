@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Field;
 import java.security.Provider;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.JdkProvider;
+import org.kingcobra.bft.model.JdkProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -44,8 +44,8 @@ import org.bouncycastle.pkcs.PKCS12SafeBagBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.bc.BcPKCS12MacCalculatorBuilder;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /**
  * Identities in PKCS#12 files: the private key and a self-signed X.509 certificate of its public half, under a password. Other
@@ -74,8 +74,8 @@ public final class KeyFiles {
     /** Writes a new file that only its owner may read; an existing file is left as it is and refused. */
     public static void write(Path file, Identity identity, char[] password) throws KeyFileException {
         checkArgument(password.length > 0, "expected a password");
-        checkArgument(identity instanceof Identities.KeyPair, "expected an identity whose private key is here");
-        byte[] content = encode((Identities.KeyPair) identity, password);
+        checkArgument(identity instanceof SigningKey, "expected an identity whose private key is here");
+        byte[] content = encode((SigningKey) identity, password);
         try {
             Files.createFile(file, ownerOnly(file));
             Files.write(file, content);
@@ -92,7 +92,7 @@ public final class KeyFiles {
         try {
             String alias = onlyKey(file, store);
             Key key = store.getKey(alias, password);
-            Identity identity = Identities.fromSeed(seed(file, key));
+            Identity identity = new SigningKey(seed(file, key).toByteArray());
             checkCertificate(file, identity, store.getCertificate(alias));
             return identity;
         } catch (UnrecoverableKeyException e) {
@@ -103,7 +103,7 @@ public final class KeyFiles {
     }
 
     /** As the JDK writes such a file: AES-256 and HMAC-SHA-256 under keys that PBKDF2 derives. */
-    private static byte[] encode(Identities.KeyPair identity, char[] password) {
+    private static byte[] encode(SigningKey identity, char[] password) {
         AlgorithmIdentifier sha256 = new AlgorithmIdentifier(NISTObjectIdentifiers.id_sha256, DERNull.INSTANCE);
         DERBMPString alias = new DERBMPString(ALIAS);
         DEROctetString id = new DEROctetString(identity.id().key().toByteArray());
@@ -135,7 +135,7 @@ public final class KeyFiles {
     }
 
     /** The certificate that an identity gives itself: PKCS#12 keeps a key beside one. */
-    static X509CertificateHolder selfSigned(Identities.KeyPair identity) throws OperatorCreationException {
+    static X509CertificateHolder selfSigned(SigningKey identity) throws OperatorCreationException {
         byte[] key = identity.id().key().toByteArray();
         X500Name name = new X500Name("CN=" + identity.id().abbreviated());
         BigInteger serial =

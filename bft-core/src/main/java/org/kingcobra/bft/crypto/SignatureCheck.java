@@ -1,8 +1,8 @@
 package org.kingcobra.bft.crypto;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * How signatures are checked: a pure function of its arguments. {@link Ed25519} by docs/PROTOCOL.md, rule 3; a

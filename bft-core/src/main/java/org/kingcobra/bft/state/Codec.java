@@ -8,7 +8,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.function.Function;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /** How a value becomes bytes and back. Equal values give equal bytes. */
 public interface Codec<T> {

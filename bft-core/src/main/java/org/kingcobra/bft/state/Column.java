@@ -7,7 +7,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A dense array that only grows; elements not yet set are 0. Digested page by page, only where changed. Growth, pages and

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The pages of a collection whose elements have dense indexes: page after page of equal size, the last one perhaps shorter. Whoever

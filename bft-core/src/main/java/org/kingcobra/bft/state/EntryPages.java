@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.wire.MapChunk;
-import org.kingcobra.bft.wire.MapEntry;
+import org.kingcobra.bft.internal.wire.MapChunk;
+import org.kingcobra.bft.internal.wire.MapEntry;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The pages of a collection whose entries have keys. A page holds the entries whose keys' digests begin with the same bits: as few bits

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.wire.CollectionSummary;
-import org.kingcobra.bft.wire.SpaceSummary;
-import org.kingcobra.bft.wire.StateSummary;
+import org.kingcobra.bft.internal.wire.CollectionSummary;
+import org.kingcobra.bft.internal.wire.SpaceSummary;
+import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.model.Digest;
 
 /** A state as it was at one moment, whose pages are digested bit by bit while the state itself goes on. */
 public final class FrozenState {

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.state;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.state;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Places for what clients ask a service to keep: topics, queues, channels. Every place has an owner and lapses when nobody has used it for

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A piece of a state as it was at one moment. Its bytes stay where they are until the state changes there or somebody asks for them;

@@ -2,7 +2,7 @@ package org.kingcobra.bft.state;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /** One named part of a service's state. */
 public interface ReplicatedCollection {

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.wire.MapEntry;
+import org.kingcobra.bft.internal.wire.MapEntry;
 
 /**
  * A sorted map of immutable values.

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.wire.CollectionRoot;
-import org.kingcobra.bft.wire.SpaceRootsMessage;
+import org.kingcobra.bft.internal.wire.CollectionRoot;
+import org.kingcobra.bft.internal.wire.SpaceRootsMessage;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The roots of a space's collections, by name: they open the space's own root. Who believes that root recomputes it from these and

@@ -5,9 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.wire.CollectionSummary;
-import org.kingcobra.bft.wire.SpaceSummary;
-import org.kingcobra.bft.wire.StateSummary;
+import org.kingcobra.bft.internal.wire.CollectionSummary;
+import org.kingcobra.bft.internal.wire.SpaceSummary;
+import org.kingcobra.bft.internal.wire.StateSummary;
 
 /**
  * A whole state as it was at one moment, page by page. It stays as it is while the state goes on, and takes the memory of those pages

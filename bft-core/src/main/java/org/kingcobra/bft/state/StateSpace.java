@@ -12,10 +12,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Invariants;
-import org.kingcobra.bft.wire.CollectionSummary;
-import org.kingcobra.bft.wire.SpaceSummary;
+import org.kingcobra.bft.internal.wire.CollectionSummary;
+import org.kingcobra.bft.internal.wire.SpaceSummary;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Invariants;
 
 /** The replicated state of one service: named collections that share the replica's journal. */
 public final class StateSpace {

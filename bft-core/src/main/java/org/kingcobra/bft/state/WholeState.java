@@ -10,7 +10,7 @@ record WholeState(Supplier<ByteString> read, Consumer<ByteString> write, int pag
         implements ReplicatedCollection {
     @Override
     public List<Page> pages() {
-        return Cuts.cut(read.get(), pageBytes).stream().map(Page::of).toList();
+        return ContentChunker.cut(read.get(), pageBytes).stream().map(Page::of).toList();
     }
 
     @Override

@@ -19,14 +19,15 @@ import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 class KeyFilesTest {
     private static final char[] PASSWORD = "correct horse".toCharArray();
-    private static final Identities.KeyPair ALICE = (Identities.KeyPair) Identities.wellKnown("alice");
-    private static final Identities.KeyPair BOB = (Identities.KeyPair) Identities.wellKnown("bob");
+    private static final SigningKey ALICE = (SigningKey) Identities.wellKnown("alice");
+    private static final SigningKey BOB = (SigningKey) Identities.wellKnown("bob");
 
     @TempDir
     private Path directory = Path.of("");
@@ -136,12 +137,12 @@ class KeyFilesTest {
         assertThrows(IllegalArgumentException.class, () -> KeyFiles.write(file, ALICE, new char[0]));
     }
 
-    private static PrivateKey privateKey(Identities.KeyPair identity) throws Exception {
+    private static PrivateKey privateKey(SigningKey identity) throws Exception {
         return KeyFactory.getInstance("Ed25519")
                 .generatePrivate(new PKCS8EncodedKeySpec(JcaProvider.encodedPrivateKey(identity.seed())));
     }
 
-    private static Certificate certificate(Identities.KeyPair identity) throws Exception {
+    private static Certificate certificate(SigningKey identity) throws Exception {
         byte[] encoded = KeyFiles.selfSigned(identity).getEncoded();
         return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
     }

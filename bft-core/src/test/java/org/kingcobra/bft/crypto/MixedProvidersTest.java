@@ -7,16 +7,17 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Genesis;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.engine.DecidedBatch;
-import org.kingcobra.bft.host.EnvelopeCheck;
-import org.kingcobra.bft.host.ReplicaHost;
-import org.kingcobra.bft.runtime.Counter;
-import org.kingcobra.bft.wire.EnvelopeBody;
-import org.kingcobra.bft.wire.Operation;
-import org.kingcobra.bft.wire.SignedEnvelope;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.runtime.Counter;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.Operation;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
 
 /**
  * Replicas on different providers execute the same commands, also where RFC 8032 leaves verifiers free: a component of small order

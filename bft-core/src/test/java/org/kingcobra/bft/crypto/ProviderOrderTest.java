@@ -15,12 +15,13 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.Digest;
 
 /** What an application registers before the JDK's own providers changes neither speed nor formats. */
 class ProviderOrderTest {
     private static final char[] PASSWORD = "correct horse".toCharArray();
-    private static final Identities.KeyPair ALICE = (Identities.KeyPair) Identities.wellKnown("alice");
+    private static final SigningKey ALICE = (SigningKey) Identities.wellKnown("alice");
 
     @TempDir
     private Path directory = Path.of("");

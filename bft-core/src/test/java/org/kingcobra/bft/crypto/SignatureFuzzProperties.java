@@ -9,9 +9,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** Any bytes get one answer, the same from every provider, and no exception. */
 class SignatureFuzzProperties {

@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /** Columns against lists, through changes, marks, undoing, digests and snapshots in any order. */
 class ColumnProperties {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /** States that are kept while the one that they are of goes on, is undone and digested in between. */
 class FrozenStateProperties {

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.BrokenInvariantError;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.wire.CollectionRoot;
-import org.kingcobra.bft.wire.SpaceRootsMessage;
-import org.kingcobra.bft.wire.SpaceSummary;
+import org.kingcobra.bft.internal.wire.CollectionRoot;
+import org.kingcobra.bft.internal.wire.SpaceRootsMessage;
+import org.kingcobra.bft.internal.wire.SpaceSummary;
+import org.kingcobra.bft.model.BrokenInvariantError;
+import org.kingcobra.bft.model.Digest;
 
 class StateSpaceTest {
     private final Journal journal = new Journal();

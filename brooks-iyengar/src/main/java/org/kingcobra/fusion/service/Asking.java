@@ -4,10 +4,10 @@ import static org.kingcobra.fusion.service.FusionLimits.ROUNDS_PER_COMMAND_MAX;
 import static org.kingcobra.fusion.service.FusionLimits.ROUND_BYTES_PER_REPLY_MAX;
 
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.wire.CloseRounds;
 import org.kingcobra.fusion.wire.EvidenceReply;
 import org.kingcobra.fusion.wire.GetChannel;

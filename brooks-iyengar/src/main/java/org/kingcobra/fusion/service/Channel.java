@@ -3,8 +3,8 @@ package org.kingcobra.fusion.service;
 import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import java.util.OptionalInt;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.FusionParameters;
 
 /** A configuration with what is looked up in it for every reading. Immutable; equal to what its configuration equals. */

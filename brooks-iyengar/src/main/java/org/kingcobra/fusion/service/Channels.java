@@ -2,10 +2,10 @@ package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.fusion.wire.CreateChannel;
 import org.kingcobra.fusion.wire.DeleteChannel;

@@ -1,6 +1,6 @@
 package org.kingcobra.fusion.service;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.ArrayList;
 import java.util.Collections;

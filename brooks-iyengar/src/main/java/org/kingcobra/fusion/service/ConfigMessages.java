@@ -3,7 +3,7 @@ package org.kingcobra.fusion.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.List;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.wire.Configuration;
 import org.kingcobra.fusion.wire.FusionEstimator;

@@ -1,6 +1,6 @@
 package org.kingcobra.fusion.service;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.fusion.service.FusionLimits.READINGS_CLOSED_PER_ADVANCE_MAX;
 
 import java.util.Map;

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.fusion.service.FusionAnswer.RoundAnswer;
 import org.kingcobra.fusion.service.FusionAnswer.SensorFile;
 
@@ -70,7 +70,7 @@ public final class FusionClient {
      * {@link FusionStatus#ROUND_CLOSED}, {@link FusionStatus#SIGNED_UNDER_OTHER_RULES} or {@link FusionStatus#BEYOND_THE_LIMITS}.
      *
      * @param sensor the identity of this client
-     * @param group {@link org.kingcobra.bft.Genesis#groupId()}
+     * @param group {@link org.kingcobra.bft.model.Genesis#groupId()}
      */
     public CompletableFuture<FusionAnswer<SignedReading>> sign(
             Identity sensor, Digest group, ClientId receiver, FusionConfig config, Reading reading) {

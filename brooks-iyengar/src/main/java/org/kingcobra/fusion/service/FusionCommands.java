@@ -2,7 +2,7 @@ package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.wire.CloseRounds;
 import org.kingcobra.fusion.wire.CreateChannel;
 import org.kingcobra.fusion.wire.DeleteChannel;

@@ -3,8 +3,8 @@ package org.kingcobra.fusion.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A channel in one epoch. Sensors sign its {@link #digest()} with their readings, so a reading is judged by the rules that it was signed

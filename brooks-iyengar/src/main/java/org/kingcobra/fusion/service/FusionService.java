@@ -4,12 +4,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.fusion.wire.FusionCommand;
 

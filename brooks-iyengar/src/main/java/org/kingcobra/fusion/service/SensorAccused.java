@@ -1,9 +1,9 @@
 package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.DomainEvent;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * The fusion service accuses a sensor. While the contract test convicts, each command that closes rounds accuses again, so that

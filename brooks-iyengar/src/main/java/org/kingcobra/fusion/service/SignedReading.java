@@ -4,10 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 
 /**

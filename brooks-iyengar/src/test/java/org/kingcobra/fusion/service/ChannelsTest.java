@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceHarness;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.fusion.Interval;
 

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.Accused;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.EvidenceClass;

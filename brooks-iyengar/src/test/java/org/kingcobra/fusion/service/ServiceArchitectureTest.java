@@ -18,10 +18,10 @@ class ServiceArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    "org.kingcobra.bft.runtime..",
+                    "org.kingcobra.bft.internal.runtime..",
                     "org.kingcobra.bft.net..",
-                    "org.kingcobra.bft.bftsmart..",
-                    "org.kingcobra.bft.engine..",
+                    "org.kingcobra.bft.internal.bftsmart..",
+                    "org.kingcobra.bft.internal.engine..",
                     "org.kingcobra.mac..",
                     "org.kingcobra.request..",
                     "org.kingcobra.arbiter..");

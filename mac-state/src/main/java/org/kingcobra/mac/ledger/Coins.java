@@ -1,6 +1,6 @@
 package org.kingcobra.mac.ledger;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import org.kingcobra.bft.state.IntColumn;
 import org.kingcobra.bft.state.LongColumn;

@@ -1,6 +1,6 @@
 package org.kingcobra.mac.ledger;
 
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateSpace;
 
 /** Every step that any coin ever took, in order; a coin's trail is the chain of its hops. Hop numbers count from 1. */

@@ -1,10 +1,10 @@
 package org.kingcobra.mac.ledger;
 
-import static org.kingcobra.bft.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Perfect Merkle trees over a growing row of leaves, largest first, as many as the leaf count has binary ones (Todd, "Merkle

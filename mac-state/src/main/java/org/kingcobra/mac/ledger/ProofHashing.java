@@ -3,7 +3,7 @@ package org.kingcobra.mac.ledger;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * How the nodes of a log's tree are hashed. A first byte tells leaves, inner nodes and roots apart, so that none can be passed off

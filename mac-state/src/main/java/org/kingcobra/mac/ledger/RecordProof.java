@@ -6,7 +6,7 @@ import static org.kingcobra.mac.ledger.RecordLog.RECORD_BYTES;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * That a log of {@code count} records with a certain root holds a certain record at {@code index}. Checked by arithmetic alone,

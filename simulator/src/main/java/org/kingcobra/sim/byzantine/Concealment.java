@@ -7,12 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedStopData;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.wire.CertificateProto;
-import org.kingcobra.bft.wire.SlotProto;
-import org.kingcobra.bft.wire.StopDataBodyProto;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.SlotProto;
+import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 
 /** What a colluder shows at the change of a leader: to nobody what the other side holds, and as new leader as little as it may. */
 final class Concealment {

@@ -1,11 +1,11 @@
 package org.kingcobra.sim.byzantine;
 
 import java.util.List;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
 
 /** Votes for two values at once, in the one order or the other, and accepts whatever it writes. */
 final class DoubleVote implements Lie {

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Genesis;
-import org.kingcobra.bft.Identity;
-import org.kingcobra.bft.host.MerkleTree;
-import org.kingcobra.bft.host.SignedReplies;
-import org.kingcobra.bft.wire.Attestation;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
 
 /** An answer that a faulty replica signs in place of the true one. */
 public final class FalseAnswer {

@@ -4,16 +4,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ReadResults;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.ReadMark;
-import org.kingcobra.bft.wire.EnvelopeBody;
-import org.kingcobra.bft.wire.EnvelopeReply;
-import org.kingcobra.bft.wire.Leaf;
-import org.kingcobra.bft.wire.OperationResult;
-import org.kingcobra.bft.wire.SignedEnvelope;
+import org.kingcobra.bft.internal.execution.ReadResults;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.Digest;
 
 /** Answers clients at once, and wrongly, each time in another way. */
 final class FalseReplies implements Lie {

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Certificate;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.transfer.Manifest;
-import org.kingcobra.bft.transfer.TransferMessage;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.model.Digest;
 
 /** To whoever has fallen behind: states, decisions and batches that are not those of the certificates beside them. */
 final class FalseState implements Lie {

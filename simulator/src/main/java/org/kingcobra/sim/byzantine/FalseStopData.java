@@ -5,16 +5,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Certificate;
-import org.kingcobra.bft.order.CertificateCodec;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.SignedStopData;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
-import org.kingcobra.bft.wire.CertificateProto;
-import org.kingcobra.bft.wire.StopDataBodyProto;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.CertificateCodec;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.StopDataBodyProto;
+import org.kingcobra.bft.model.Digest;
 
 /** At the end of a regency: forgets its locks, shows old ones, claims to have executed less or more than it has. */
 final class FalseStopData implements Lie {

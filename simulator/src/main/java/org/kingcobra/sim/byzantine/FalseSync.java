@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedStopData;
-import org.kingcobra.bft.order.Slot;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Slot;
 
 /**
  * A new leader that starts its regency with STOPDATAs of its choice, its own made up, other ones for each peer; and acts as if

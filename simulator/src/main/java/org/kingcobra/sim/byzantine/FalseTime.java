@@ -2,9 +2,9 @@ package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.EnvelopeSigner;
-import org.kingcobra.bft.host.HostCommands;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.HostCommands;
 
 /** Signs readings of a clock that is centuries early or late. */
 final class FalseTime implements Lie {

@@ -2,9 +2,9 @@ package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import org.kingcobra.bft.wire.EnvelopeBody;
-import org.kingcobra.bft.wire.Operation;
-import org.kingcobra.bft.wire.SignedEnvelope;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.Operation;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
 
 /** Envelopes that no client has signed. */
 final class Forgery {

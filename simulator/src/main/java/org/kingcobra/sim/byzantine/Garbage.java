@@ -3,12 +3,12 @@ package org.kingcobra.sim.byzantine;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.MessageCodec;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.model.Digest;
 
 /** Bytes without sense, messages whose fields have values that nobody expects, and statements about slots that there are not. */
 final class Garbage implements Lie {

@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Certificate;
-import org.kingcobra.bft.order.Slot;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.transfer.Donation;
-import org.kingcobra.bft.transfer.TransferMessage;
 
 /**
  * To whoever looks for a state: one that nobody has come to, whole and readable, of which everything is consistent but what a
@@ -30,7 +30,7 @@ final class InventedState implements Lie {
 
     private final Seat seat;
     private final Shown shown;
-    private final TreeMap<Long, Donation> invented = new TreeMap<>();
+    private final TreeMap<Long, Snapshot> invented = new TreeMap<>();
 
     InventedState(Seat seat) {
         this.seat = seat;
@@ -71,7 +71,7 @@ final class InventedState implements Lie {
         }
     }
 
-    private Optional<Donation> find(long sequence) {
+    private Optional<Snapshot> find(long sequence) {
         return Optional.ofNullable(invented.get(sequence));
     }
 
@@ -86,17 +86,17 @@ final class InventedState implements Lie {
         if (!invented.containsKey(sequence)) {
             seat.place.state().flatMap(state -> invent(state, signed, sequence)).ifPresent(this::keep);
         }
-        return find(sequence).map(Donation::checkpoint);
+        return find(sequence).map(Snapshot::checkpoint);
     }
 
-    private void keep(Donation state) {
+    private void keep(Snapshot state) {
         invented.put(state.sequence(), state);
         if (invented.size() > INVENTED_MAX) {
             invented.pollFirstEntry();
         }
     }
 
-    private Optional<Donation> invent(StateImage state, Certificate signed, long sequence) {
+    private Optional<Snapshot> invent(StateImage state, Certificate signed, long sequence) {
         try {
             ByteString summary = state.readSummary().toBuilder()
                     .setSequence(sequence)
@@ -104,14 +104,14 @@ final class InventedState implements Lie {
                     .build()
                     .toByteString();
             StateImage other = new StateImage(summary, state.pages());
-            List<Page> index = Donation.index(other.pages(), CHUNK_BYTES);
+            List<Page> index = Snapshot.index(other.pages(), CHUNK_BYTES);
             Slot slot = signed.slot();
             Digest digest = shown == Shown.AS_SIGNED
                     ? signed.digest()
-                    : Donation.manifest(other, index).digest();
+                    : Snapshot.manifest(other, index).digest();
             Certificate certificate = new Certificate(
                     signed.kind(), new Slot(slot.membership(), slot.regency(), sequence), digest, signed.signatures());
-            return Optional.of(new Donation(certificate, other, index));
+            return Optional.of(new Snapshot(certificate, other, index));
         } catch (MalformedStateException e) {
             return Optional.empty();
         }

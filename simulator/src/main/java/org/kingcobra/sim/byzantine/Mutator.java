@@ -3,11 +3,11 @@ package org.kingcobra.sim.byzantine;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.MessageCodec;
-import org.kingcobra.bft.order.Vote;
-import org.kingcobra.bft.wire.OrderMessage;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.OrderMessage;
+import org.kingcobra.bft.model.Digest;
 
 /** Now and then one field of what it says is not what it should be, signed all the same; or an old message comes in its place. */
 final class Mutator implements Lie {

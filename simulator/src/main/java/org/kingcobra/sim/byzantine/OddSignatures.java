@@ -2,8 +2,8 @@ package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.sim.kernel.SeatSet;
 
 /**

@@ -4,13 +4,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Certificate;
-import org.kingcobra.bft.order.CertificateCodec;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
-import org.kingcobra.bft.wire.StopDataBodyProto;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.CertificateCodec;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.StopDataBodyProto;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Of each sequence the first value that a quorum wrote, or would have with a liar's help: what later regencies made of it may be

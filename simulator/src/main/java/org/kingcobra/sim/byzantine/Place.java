@@ -2,14 +2,14 @@ package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
-import org.kingcobra.bft.order.Membership;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.transfer.TransferMessage;
-import org.kingcobra.bft.wire.SignedReply;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.kernel.RandomStream;
 

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SeatSet;
 

@@ -2,8 +2,8 @@ package org.kingcobra.sim.byzantine;
 
 import java.util.List;
 import java.util.TreeMap;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Message;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Message;
 
 /**
  * A leader that tells all the same, and something else to whoever tells where it stands: it may have been away, and have forgotten

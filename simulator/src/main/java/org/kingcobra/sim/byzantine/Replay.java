@@ -1,7 +1,7 @@
 package org.kingcobra.sim.byzantine;
 
 import java.util.List;
-import org.kingcobra.bft.order.Message;
+import org.kingcobra.bft.internal.order.Message;
 
 /** Says again what was said before, by whomever, and proposes again what was ordered before. */
 final class Replay implements Lie {

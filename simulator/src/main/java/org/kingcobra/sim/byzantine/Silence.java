@@ -3,9 +3,9 @@ package org.kingcobra.sim.byzantine;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.transfer.TransferMessage;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
 
 /** Says nothing to anybody. */
 final class Silence implements Lie {

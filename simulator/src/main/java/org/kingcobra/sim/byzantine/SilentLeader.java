@@ -1,7 +1,7 @@
 package org.kingcobra.sim.byzantine;
 
 import java.util.List;
-import org.kingcobra.bft.order.Message;
+import org.kingcobra.bft.internal.order.Message;
 
 /** Says what everybody says, and nothing that only a leader says. */
 final class SilentLeader implements Lie {

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.byzantine;
 
 import java.util.List;
-import org.kingcobra.bft.order.Message;
+import org.kingcobra.bft.internal.order.Message;
 
 /** Leads as late as it can without being suspected. */
 final class SlowLeader implements Lie {

@@ -5,11 +5,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.order.FastRead;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.ReadMark;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.transfer.TransferMessage;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.kernel.SeatSet;
 
 /**

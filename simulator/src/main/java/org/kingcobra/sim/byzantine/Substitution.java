@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
-import org.kingcobra.bft.wire.EnvelopeBody;
-import org.kingcobra.bft.wire.SignedEnvelope;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.sim.kernel.SeatSet;
 
 /** A leader that proposes another batch than the honest one, to all or to some, and votes for it with whom it was told to. */

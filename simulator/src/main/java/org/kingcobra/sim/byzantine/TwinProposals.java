@@ -3,9 +3,9 @@ package org.kingcobra.sim.byzantine;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.sim.kernel.SeatSet;
 
 /** Batches under votes for another's digest, as if digests could be made to collide. */

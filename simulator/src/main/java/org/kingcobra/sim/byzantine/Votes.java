@@ -1,9 +1,9 @@
 package org.kingcobra.sim.byzantine;
 
 import java.util.Optional;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedStopData;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Vote;
 
 /** The signed statement inside a message. */
 public final class Votes {

@@ -1,8 +1,8 @@
 package org.kingcobra.sim.byzantine;
 
 import java.util.List;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.transfer.TransferMessage;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
 
 /** Keeps one correct replica behind: it gets votes, and no batch that they are about. */
 final class Withholding implements Lie {

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.check;
 
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.order.Evidence;
+import org.kingcobra.bft.internal.order.Evidence;
 
 /** I10: nobody honest is ever accused, whatever it has forgotten, and what accuses somebody convinces strangers. */
 final class Accuracy implements Check {

@@ -4,8 +4,8 @@ import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.host.ReplicaHost;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 
 /** I1: at equal sequences, correct replicas have equal chain heads and equal states. */

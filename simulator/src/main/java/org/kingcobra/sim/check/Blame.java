@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.host.SignedReplies;
-import org.kingcobra.bft.reply.ToldAnswers;
-import org.kingcobra.bft.wire.Attestation;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.client.ToldAnswers;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**
  * I11: whoever signs to a client that a batch came to something else than f+1 replicas have signed to it is blamed by the client, once

@@ -1,8 +1,8 @@
 package org.kingcobra.sim.check;
 
 import java.util.TreeMap;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 
 /**
  * I13: what others can make a correct replica keep stays within what the settings allow. Who starts again from the older of its two
@@ -21,7 +21,7 @@ final class Bounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         stableBefore.put(seat, stable.getOrDefault(seat, 0L));
     }
 
@@ -32,7 +32,7 @@ final class Bounds implements Check {
     }
 
     @Override
-    public void held(long atMicros, int seat, Holdings holdings) {
+    public void held(long atMicros, int seat, ResourceUsage holdings) {
         expect(
                 atMicros,
                 seat,

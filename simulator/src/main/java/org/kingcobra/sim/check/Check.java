@@ -4,19 +4,19 @@ import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.Envelope;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.host.ReplicaHost;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.Validation.Verdict;
-import org.kingcobra.bft.replica.Holdings;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** Hears what happens in a run, when it happens. Changes nothing. */
 public interface Check {
@@ -24,7 +24,7 @@ public interface Check {
     default void signed(Signed event) {}
 
     /** A replica starts with what its disk holds. */
-    default void began(long atMicros, int seat, Life life) {}
+    default void began(long atMicros, int seat, Incarnation life) {}
 
     /** A replica has executed the next batch. */
     default void executed(Executed event) {}
@@ -69,7 +69,7 @@ public interface Check {
     default void reported(long atMicros, int seat, Evidence evidence) {}
 
     /** How much a replica keeps in memory. */
-    default void held(long atMicros, int seat, Holdings holdings) {}
+    default void held(long atMicros, int seat, ResourceUsage holdings) {}
 
     /** The run is over: all was healed, and correct clients had their time to end. */
     default void ended(Ending event) {}

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 
 /**
  * All invariants of a run, told of everything that happens. What liars say about themselves is not passed on: nothing is promised
@@ -99,7 +99,7 @@ public final class Checks implements MessageCheck {
     }
 
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         tell(invariant -> invariant.began(atMicros, seat, life));
     }
 
@@ -181,7 +181,7 @@ public final class Checks implements MessageCheck {
     }
 
     @Override
-    public void held(long atMicros, int seat, Holdings holdings) {
+    public void held(long atMicros, int seat, ResourceUsage holdings) {
         tellOfHonest(seat, invariant -> invariant.held(atMicros, seat, holdings));
     }
 

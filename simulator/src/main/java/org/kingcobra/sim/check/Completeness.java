@@ -10,13 +10,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
 
 /**
  * I11: whoever signs two WRITEs, ACCEPTs or PROPOSEs of one slot, or a PROPOSE of an envelope that nobody signed, is reported by each
@@ -60,7 +60,7 @@ final class Completeness implements MessageCheck {
     }
 
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         Ears ears = new Ears();
         ears.stable = life.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
         ears.executed = ears.stable;

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.check;
 
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /** I14: equal seeds, equal traces. */
 public final class Determinism {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.kernel.DiskUse;
 import org.kingcobra.sim.kernel.SimDisk;
 
@@ -83,7 +83,7 @@ final class DiskBounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         seats.get(seat).start(atMicros);
     }
 
@@ -110,7 +110,7 @@ final class DiskBounds implements Check {
     }
 
     @Override
-    public void held(long atMicros, int seat, Holdings holdings) {
+    public void held(long atMicros, int seat, ResourceUsage holdings) {
         Seat here = seats.get(seat);
         SimDisk disk = facts.seats().disk(seat);
         settle(here, disk);

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HexFormat;
 import java.util.List;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.wire.EnvelopeReply;
-import org.kingcobra.bft.wire.Leaf;
-import org.kingcobra.bft.wire.OperationResult;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.sim.check.Check.Executed;
 
 /** Says in which command two replicas first came to different results. */

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.kingcobra.bft.host.Envelope;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.OrderSettings;
-import org.kingcobra.bft.transfer.TransferSettings;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**
  * What is known of a run beforehand.

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.check;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.order.Message;
+import org.kingcobra.bft.internal.order.Message;
 
 /** Hears every word between replicas as well: most of what happens in a run, and of no interest to most invariants. */
 public interface MessageCheck extends Check {

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Invariants;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.host.Limits;
-import org.kingcobra.bft.host.ServiceFailure;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.model.Limits;
 
 /** The services as a plain program in one thread that executes each operation once, in the group's order. */
 @FunctionalInterface

@@ -2,7 +2,7 @@ package org.kingcobra.sim.check;
 
 import java.util.OptionalLong;
 import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 
 /** The order in which a group has executed operations. */
 public interface Order {

@@ -7,13 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.LogRecord;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.byzantine.Votes;
 import org.kingcobra.sim.kernel.SeatSet;
 
@@ -167,7 +167,7 @@ final class Promises implements MessageCheck {
 
     /** What it has said is among what it finds; what it finds it may have signed without having said so. */
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         Recalled recalled = new Recalled(seat);
         life.records().forEach(entry -> entry.match(recalled));
         long stable = life.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);

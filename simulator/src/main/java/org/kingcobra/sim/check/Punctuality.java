@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.LogRecord;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Validation.Verdict;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.order.Vote;
 
 /**
  * I19: a correct leader is left only when it was late (docs/PROTOCOL.md, section 8). A replica that asks for another leader of its own
@@ -69,7 +69,7 @@ final class Punctuality implements MessageCheck {
     }
 
     @Override
-    public void began(long atMicros, int seat, Life life) {
+    public void began(long atMicros, int seat, Incarnation life) {
         Waiting waiting = new Waiting();
         long now = now(seat);
         waiting.startSince = now;

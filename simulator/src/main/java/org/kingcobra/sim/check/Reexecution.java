@@ -13,14 +13,14 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Origin;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.Envelope;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.HostCommands;
-import org.kingcobra.bft.host.Limits;
-import org.kingcobra.bft.wire.EnvelopeReply;
-import org.kingcobra.bft.wire.HostCommand;
-import org.kingcobra.bft.wire.Leaf;
-import org.kingcobra.bft.wire.OperationResult;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.model.Limits;
 
 /**
  * I2, I3 and the replicas' half of I6: executes the group's history once more, in order, by the plain rules of {@link Windows} and

@@ -2,7 +2,7 @@ package org.kingcobra.sim.check;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.order.Slot;
+import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.sim.kernel.SimDisk;
 
 /** What can be seen of a group's seats at the moment. */

@@ -5,10 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.kernel.SeatSet;
 
 /** Who has signed WRITEs and ACCEPTs for what. */

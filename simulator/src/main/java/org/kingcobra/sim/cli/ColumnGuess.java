@@ -68,7 +68,7 @@ final class ColumnGuess {
         for (String name : guess.wantedNames()) {
             if (!table.header().contains(name)) {
                 throw new UsageException(
-                        "expected a column " + Shown.of(name) + ", got " + ReadingColumns.quoted(table.header()));
+                        "expected a column " + SafeText.of(name) + ", got " + ReadingColumns.quoted(table.header()));
             }
         }
         List<String> round = guess.round();

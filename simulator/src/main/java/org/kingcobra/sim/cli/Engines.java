@@ -2,7 +2,7 @@ package org.kingcobra.sim.cli;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.runtime.Replicas;
+import org.kingcobra.bft.Replicas;
 
 /** The ordering engines on the class path. */
 final class Engines {
@@ -12,7 +12,7 @@ final class Engines {
     static Optional<String> wanted(@Nullable String name) throws UsageException {
         if (name != null && !Replicas.engines().contains(name)) {
             throw new UsageException(
-                    "expected --engine of " + String.join(", ", Replicas.engines()) + "; got " + Shown.of(name));
+                    "expected --engine of " + String.join(", ", Replicas.engines()) + "; got " + SafeText.of(name));
         }
         return Optional.ofNullable(name);
     }

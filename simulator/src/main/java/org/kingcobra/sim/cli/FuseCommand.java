@@ -94,7 +94,7 @@ final class FuseCommand implements Callable<Integer> {
     }
 
     private void say(String line) {
-        spec.commandLine().getErr().println("kingcobra: " + Shown.line(line));
+        spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
     }
 
     private FusionParameters parameters(Survey survey, int faulty) throws UsageException {

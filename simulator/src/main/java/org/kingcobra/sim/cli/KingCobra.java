@@ -73,7 +73,7 @@ public final class KingCobra {
         Optional<Long> number = Optional.ofNullable(Longs.tryParse(text));
         return number.filter(value -> value >= least && value <= most)
                 .orElseThrow(() -> new TypeConversionException(
-                        "expected a whole number from " + least + " to " + most + ", got " + Shown.of(text)));
+                        "expected a whole number from " + least + " to " + most + ", got " + SafeText.of(text)));
     }
 
     private static void failWithGroupFailed(CommandLine line) {

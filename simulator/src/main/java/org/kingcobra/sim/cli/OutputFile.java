@@ -27,7 +27,7 @@ final class OutputFile {
 
     private static UsageException refusal(Path file, String obstacle) {
         return new UsageException(
-                "expected a file that can be written, got " + Shown.of(file.toString()) + ", " + obstacle);
+                "expected a file that can be written, got " + SafeText.of(file.toString()) + ", " + obstacle);
     }
 
     private static Optional<String> obstacle(Path file) {

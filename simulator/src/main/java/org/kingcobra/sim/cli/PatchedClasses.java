@@ -33,7 +33,7 @@ final class PatchedClasses extends ClassLoader {
         return PlantedBugs.ALL.stream()
                 .filter(bug -> bug.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new UsageException("no planted bug is named " + Shown.of(name) + "; there are "
+                .orElseThrow(() -> new UsageException("no planted bug is named " + SafeText.of(name) + "; there are "
                         + String.join(
                                 ", ",
                                 PlantedBugs.ALL.stream().map(PlantedBug::name).toList())));

@@ -55,7 +55,7 @@ record ReadingColumns(
     static String quoted(List<String> names) {
         String shown = names.stream()
                 .limit(NAMES_SHOWN)
-                .map(name -> "`" + Shown.line(name) + "`")
+                .map(name -> "`" + SafeText.line(name) + "`")
                 .collect(Collectors.joining(", "));
         return names.size() > NAMES_SHOWN ? shown + " and " + (names.size() - NAMES_SHOWN) + " more" : shown;
     }

@@ -99,7 +99,7 @@ final class ReadingOptions {
         }
         Optional<BigDecimal> width = NumberText.PLAIN.parse(halfWidth).filter(number -> number.signum() >= 0);
         if (width.isEmpty()) {
-            throw new UsageException("expected --half-width as a number from 0 on, got " + Shown.of(halfWidth));
+            throw new UsageException("expected --half-width as a number from 0 on, got " + SafeText.of(halfWidth));
         }
         return width;
     }
@@ -121,7 +121,7 @@ final class ReadingOptions {
     private static long nanos(String option, String text) throws UsageException {
         return spanNanos(text)
                 .orElseThrow(() -> new UsageException(
-                        "expected " + option + " as a time such as 30s, 5m, 1h or 1d, got " + Shown.of(text)));
+                        "expected " + option + " as a time such as 30s, 5m, 1h or 1d, got " + SafeText.of(text)));
     }
 
     static Optional<Long> spanNanos(String text) {
@@ -147,11 +147,11 @@ final class ReadingOptions {
         for (String condition : where) {
             List<String> parts = NAME_AND_VALUE.splitToList(condition);
             if (parts.size() < 2) {
-                throw new UsageException("expected --where NAME=VALUE, got " + Shown.of(condition));
+                throw new UsageException("expected --where NAME=VALUE, got " + SafeText.of(condition));
             }
             if (conditions.put(parts.get(0), parts.get(1)) != null) {
-                throw new UsageException("expected --where once for each column, got column " + Shown.of(parts.get(0))
-                        + " twice: a row holds one value there");
+                throw new UsageException("expected --where once for each column, got column "
+                        + SafeText.of(parts.get(0)) + " twice: a row holds one value there");
             }
         }
         return conditions;

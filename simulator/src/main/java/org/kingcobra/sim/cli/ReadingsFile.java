@@ -238,7 +238,7 @@ final class ReadingsFile {
         private Optional<Label> label(String text) {
             if (!text.equals(last.text())) {
                 OptionalLong nanos = times.isPresent() ? times.get().parse(text) : OptionalLong.empty();
-                if (text.isEmpty() || !Shown.isHarmless(text) || nanos.isPresent() != times.isPresent()) {
+                if (text.isEmpty() || !SafeText.isHarmless(text) || nanos.isPresent() != times.isPresent()) {
                     return Optional.empty();
                 }
                 last = new Label(text, nanos);
@@ -248,7 +248,7 @@ final class ReadingsFile {
 
         private String expectedLabel(List<String> fields) {
             return "expected " + (times.isPresent() ? "a time like the first" : "a round") + ", got "
-                    + Shown.of(places.label(fields));
+                    + SafeText.of(places.label(fields));
         }
 
         /** Reads what the line measured. Returns what was expected instead of the first thing that is wrong. */
@@ -258,8 +258,8 @@ final class ReadingsFile {
                 return Optional.of("expected " + places.width() + " fields, got " + fields.size());
             }
             String sensor = places.sensor().map(fields::get).orElse("each");
-            if (sensor.isEmpty() || !Shown.isHarmless(sensor)) {
-                return Optional.of("expected the id of a sensor, got " + Shown.of(sensor));
+            if (sensor.isEmpty() || !SafeText.isHarmless(sensor)) {
+                return Optional.of("expected the id of a sensor, got " + SafeText.of(sensor));
             }
             Optional<String> wrong = Optional.empty();
             for (int column : places.values()) {
@@ -267,7 +267,7 @@ final class ReadingsFile {
                 Optional<BigDecimal> number = numbers.parse(cell);
                 measured.add(number);
                 if (number.isEmpty() && !NumberText.isMissing(cell) && wrong.isEmpty()) {
-                    wrong = Optional.of("expected a number" + numbers.description() + ", got " + Shown.of(cell));
+                    wrong = Optional.of("expected a number" + numbers.description() + ", got " + SafeText.of(cell));
                 }
             }
             return wrong.or(() -> names().areEnds() ? wrongEnds() : Optional.empty());
@@ -288,7 +288,7 @@ final class ReadingsFile {
         private void handOn(Label label, List<String> fields) throws UsageException {
             if (places.sensor().isPresent()) {
                 String sensor = ReadingColumns.field(fields, places.sensor().get());
-                if (!sensor.isEmpty() && Shown.isHarmless(sensor)) {
+                if (!sensor.isEmpty() && SafeText.isHarmless(sensor)) {
                     sink.reading(label, sensor, ends());
                 }
                 return;

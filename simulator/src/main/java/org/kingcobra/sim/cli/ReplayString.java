@@ -11,7 +11,7 @@ final class ReplayString {
     static Scenario parse(String text) throws UsageException {
         Scenario scenario = scenario(text);
         if (!Workloads.isKnown(scenario.workload())) {
-            throw new UsageException(Shown.of(text) + " belongs to a test, as its workload is none of "
+            throw new UsageException(SafeText.of(text) + " belongs to a test, as its workload is none of "
                     + Workloads.names() + ": replay it there, with @SimTest(replay = \"...\")");
         }
         return scenario;
@@ -22,7 +22,7 @@ final class ReplayString {
             return Scenario.parse(text);
         } catch (IllegalArgumentException e) {
             throw new UsageException(
-                    Shown.of(text) + " is no replay string: " + Shown.line(String.valueOf(e.getMessage())));
+                    SafeText.of(text) + " is no replay string: " + SafeText.line(String.valueOf(e.getMessage())));
         }
     }
 

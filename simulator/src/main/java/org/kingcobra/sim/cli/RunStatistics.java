@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.GroupSize;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.Report;
 import org.kingcobra.sim.timeline.ReportText;
 import picocli.CommandLine.Command;

@@ -97,7 +97,7 @@ record TableSample(char separator, List<String> header, long headerLine, List<Li
     /** The names as they can be printed, with its number after each that stands there twice. */
     private static List<String> unique(List<String> cells) {
         List<String> header = cells.stream()
-                .map(name -> Shown.isHarmless(name) ? name : Shown.line(name))
+                .map(name -> SafeText.isHarmless(name) ? name : SafeText.line(name))
                 .toList();
         return IntStream.range(0, header.size())
                 .mapToObj(i -> header.indexOf(header.get(i)) == header.lastIndexOf(header.get(i))

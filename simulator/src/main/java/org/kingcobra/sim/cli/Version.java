@@ -1,8 +1,8 @@
 package org.kingcobra.sim.cli;
 
 import java.util.Optional;
+import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.runtime.Replicas;
 import picocli.CommandLine.IVersionProvider;
 
 /** Which build this is, and on what it runs. */

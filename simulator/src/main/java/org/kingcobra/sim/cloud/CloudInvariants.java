@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import org.kingcobra.arbiter.Sanction;
 import org.kingcobra.arbiter.Verdict;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Genesis;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.host.SignedReplies;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.sim.cloud.CloudView.ReplicaView;
 
 /** What must hold of every cloud, whoever lies. Reads replicas' state, verdicts and evidence; the cast only to compare. */

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Genesis;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.crypto.Identities;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
 
 /** Everybody in a cloud by name: their keys, which follow from the seed, and their clients. */
 final class Company {

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.kingcobra.bft.runtime.Links;
-import org.kingcobra.bft.wire.EnvelopeReply;
-import org.kingcobra.bft.wire.Leaf;
-import org.kingcobra.bft.wire.OperationResult;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.sim.byzantine.FalseAnswer;
 
 /** A replica that executes everything correctly and signs something else. */

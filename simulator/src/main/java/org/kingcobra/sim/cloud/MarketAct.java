@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.kingcobra.arbiter.ArbiterCommands;
 import org.kingcobra.arbiter.Claim;
 import org.kingcobra.arbiter.ReplicaFaultVerifier;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.request.Answer;

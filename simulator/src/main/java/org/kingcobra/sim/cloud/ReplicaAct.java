@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.kingcobra.arbiter.ArbiterCommands;
 import org.kingcobra.arbiter.ReplicaFaultVerifier;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
 

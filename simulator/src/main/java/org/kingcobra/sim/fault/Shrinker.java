@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.kingcobra.bft.GroupSize;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Load;
 import org.kingcobra.sim.Scenario;
 
@@ -134,7 +134,7 @@ public final class Shrinker {
     }
 
     private boolean soften(int index) {
-        for (Fault milder : Milder.than(faults().get(index))) {
+        for (Fault milder : FaultSimplifier.than(faults().get(index))) {
             List<Fault> faults = new ArrayList<>(faults());
             faults.set(index, milder);
             if (acceptsFaults(faults)) {

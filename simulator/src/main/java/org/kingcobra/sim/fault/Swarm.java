@@ -6,8 +6,8 @@ import com.google.common.collect.ImmutableSortedSet;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.kingcobra.bft.GroupSize;
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 

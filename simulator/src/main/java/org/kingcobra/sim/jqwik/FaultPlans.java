@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
-import org.kingcobra.bft.GroupSize;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Fault;

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.kingcobra.bft.GroupSize;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Marks;
 import org.kingcobra.sim.Report;

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.kernel;
 
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.Identity;
 
 /** The keys of a run, and what their signatures are checked with. */
 public interface Keys extends SignatureCheck {

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A stream of random numbers that depends on its seed and name alone: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). A draw from one

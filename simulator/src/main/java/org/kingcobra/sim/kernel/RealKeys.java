@@ -1,11 +1,11 @@
 package org.kingcobra.sim.kernel;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.Identity;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.crypto.Identities;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** Those of production, from a seed: what is signed is the same in every run, and takes its time. */
 public final class RealKeys implements Keys {

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.log.Storage;
+import org.kingcobra.bft.internal.log.Storage;
 
 /**
  * One replica's disk. What is written is safe when a sync that was asked for later is confirmed, some virtual time after it was

@@ -2,7 +2,7 @@ package org.kingcobra.sim.kernel;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 /** A digest over everything that happened in a run, in order: equal runs have equal ones, on every machine. */
 public final class TraceHash {

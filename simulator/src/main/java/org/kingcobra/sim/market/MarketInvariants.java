@@ -14,7 +14,7 @@ import org.kingcobra.arbiter.OpenCase;
 import org.kingcobra.arbiter.Stage;
 import org.kingcobra.arbiter.Verdict;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.sim.check.Check;

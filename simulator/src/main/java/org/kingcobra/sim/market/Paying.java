@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;

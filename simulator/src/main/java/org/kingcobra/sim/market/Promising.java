@@ -3,7 +3,7 @@ package org.kingcobra.sim.market;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.BlankSlip;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.wire.Leaf;
+import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;

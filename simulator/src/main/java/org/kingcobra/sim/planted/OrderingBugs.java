@@ -6,8 +6,8 @@ import java.util.List;
 
 /** Slips in the ordering protocol: votes, certificates, the leader change. */
 final class OrderingBugs {
-    private static final String ORDER = "org.kingcobra.bft.order.";
-    private static final String GROUP_SIZE = "org.kingcobra.bft.GroupSize";
+    private static final String ORDER = "org.kingcobra.bft.internal.order.";
+    private static final String GROUP_SIZE = "org.kingcobra.bft.model.GroupSize";
 
     private OrderingBugs() {}
 

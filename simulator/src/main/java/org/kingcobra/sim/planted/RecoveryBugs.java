@@ -6,8 +6,8 @@ import java.util.List;
 
 /** Slips in what a replica remembers, and in how it gets what it has missed. */
 final class RecoveryBugs {
-    private static final String ORDER = "org.kingcobra.bft.order.";
-    private static final String TRANSFER = "org.kingcobra.bft.transfer.";
+    private static final String ORDER = "org.kingcobra.bft.internal.order.";
+    private static final String TRANSFER = "org.kingcobra.bft.internal.transfer.";
 
     private RecoveryBugs() {}
 
@@ -44,21 +44,23 @@ final class RecoveryBugs {
                         "what-a-kill-has-left-passes-for-synced",
                         "a replica whose process was killed repeats votes that are not on its disk yet",
                         new Edit(
-                                "org.kingcobra.bft.log.WriteBarrier",
+                                "org.kingcobra.bft.internal.log.WriteBarrier",
                                 "return ready.isPresent() && log.synced() >= Math.max(ready.getAsLong(), effect.needs());",
                                 "return log.synced() >= effect.needs();")),
                 bug(
                         "torn-tail-passes-for-damage",
                         "half a record at the end of its log makes a replica forget all its votes",
                         new Edit(
-                                "org.kingcobra.bft.log.Recovery",
+                                "org.kingcobra.bft.internal.log.Recovery",
                                 "if (chain.position() < marked) {",
                                 "if (chain.position() < marked || isTorn) {")),
                 bug(
                         "log-never-deleted",
                         "files of the log that are not needed any more stay on the disk",
                         new Edit(
-                                "org.kingcobra.bft.log.ReplicaLog", "deletions.add(new Deletion(writes, file));", "")));
+                                "org.kingcobra.bft.internal.log.ReplicaLog",
+                                "deletions.add(new Deletion(writes, file));",
+                                "")));
     }
 
     static List<PlantedBug> catchingUp() {
@@ -67,7 +69,7 @@ final class RecoveryBugs {
                         "state-without-room-forgotten",
                         "a replica goes on from a state of others for which its disk has no room",
                         new Edit(
-                                "org.kingcobra.bft.log.WriteBarrier",
+                                "org.kingcobra.bft.internal.log.WriteBarrier",
                                 "unwritten.add(() -> write(state));",
                                 "unwritten.add(() -> write(state) || true);")),
                 bug(
@@ -102,14 +104,14 @@ final class RecoveryBugs {
                         "membership-begins-at-once",
                         "a membership decides from the next sequence on, for which others may have voted already",
                         new Edit(
-                                "org.kingcobra.bft.host.Memberships",
+                                "org.kingcobra.bft.internal.execution.Memberships",
                                 "Math.addExact(sequence, rules.window())",
                                 "Math.addExact(sequence, 1)")),
                 bug(
                         "membership-begins-one-early",
                         "a membership decides one sequence before everybody can know of it",
                         new Edit(
-                                "org.kingcobra.bft.host.Memberships",
+                                "org.kingcobra.bft.internal.execution.Memberships",
                                 "Math.addExact(sequence, rules.window())",
                                 "Math.addExact(sequence, Math.max(1, rules.window() - 1))")));
     }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Slips in the replica's host and in the services on it. */
 final class ServiceBugs {
-    private static final String HOST = "org.kingcobra.bft.host.";
+    private static final String HOST = "org.kingcobra.bft.internal.execution.";
     private static final String REQUEST = "org.kingcobra.request.";
 
     private ServiceBugs() {}
@@ -24,7 +24,7 @@ final class ServiceBugs {
                         "false-answers-forgiven",
                         "a client does not look for answers that contradict the one that it believes",
                         new Edit(
-                                "org.kingcobra.bft.reply.ReplyCollector",
+                                "org.kingcobra.bft.internal.client.ReplyCollector",
                                 "return accepted().map(contradictions::find).orElse(List.of());",
                                 "return List.of();")),
                 bug(
@@ -58,7 +58,7 @@ final class ServiceBugs {
                         "time-of-one-clock",
                         "agreed time is what the clock shows that is furthest ahead",
                         new Edit(
-                                "org.kingcobra.bft.time.AgreedTime",
+                                "org.kingcobra.bft.internal.execution.AgreedTime",
                                 "descending.get(new GroupSize(readings.size()).f())",
                                 "descending.get(0)")));
     }

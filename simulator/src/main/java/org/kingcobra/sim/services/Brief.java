@@ -10,9 +10,9 @@ import org.kingcobra.arbiter.Seals;
 import org.kingcobra.arbiter.Stage;
 import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.OpenCaseMessage;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** What an arbiter knows of one case, and what she has done in it. */
 final class Brief {

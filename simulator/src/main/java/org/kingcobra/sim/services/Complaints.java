@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterStatus;
 import org.kingcobra.arbiter.Stage;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.wire.Number;
 

@@ -13,10 +13,10 @@ import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.ArbiterCommand;
 import org.kingcobra.arbiter.wire.OpenContribution;
 import org.kingcobra.arbiter.wire.OpenVote;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.wire.MarketCommand;
 

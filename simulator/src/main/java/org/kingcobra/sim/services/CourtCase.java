@@ -16,9 +16,9 @@ import org.kingcobra.arbiter.Stage;
 import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.CaseFileMessage;
 import org.kingcobra.arbiter.wire.ExhibitMessage;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** A case as it should be: testimony about somebody's conduct, and what each arbiter has sealed and revealed. */
 final class CourtCase {

@@ -9,7 +9,7 @@ import org.kingcobra.arbiter.OpenCase;
 import org.kingcobra.arbiter.Verdict;
 import org.kingcobra.arbiter.tally.TrackRecord;
 import org.kingcobra.arbiter.tally.Vote;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Violation;

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.arbiter.tally.Vote;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * What a case must come to.

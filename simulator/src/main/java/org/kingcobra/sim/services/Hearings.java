@@ -14,9 +14,9 @@ import org.kingcobra.arbiter.Lottery;
 import org.kingcobra.arbiter.Stage;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Vote;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** How cases must go from stage to stage: who is on the roll, who is awaited, who is drawn, what the votes come to. */
 final class Hearings {

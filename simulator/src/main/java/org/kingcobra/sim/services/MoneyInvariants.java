@@ -2,7 +2,7 @@ package org.kingcobra.sim.services;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ClientId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.Supply;

@@ -2,8 +2,8 @@ package org.kingcobra.sim.services;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.ClientId;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.CloseRule;

@@ -2,7 +2,7 @@ package org.kingcobra.sim.timeline;
 
 import com.google.common.base.Ascii;
 import java.util.Locale;
-import org.kingcobra.bft.log.Durability;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.Deployment;
 
 /** Times and nodes as people call them. */

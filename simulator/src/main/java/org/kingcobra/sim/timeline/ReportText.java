@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.kingcobra.bft.GroupSize;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;

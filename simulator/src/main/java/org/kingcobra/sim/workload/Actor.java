@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.TopicEvent;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 
 /** What an honest client wants, as it goes along. */
 public interface Actor {

@@ -2,11 +2,11 @@ package org.kingcobra.sim.workload;
 
 import java.util.List;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.TopicEvent;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * An honest client that is written as a real one is: against {@link Client}, or against client classes on top of it. It is asked for its

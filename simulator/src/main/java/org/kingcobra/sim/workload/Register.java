@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.sim.check.Linearizability.Sequential;
 
 /** One register as it is when one operation follows the other. */

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.ServiceFailure;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Model;

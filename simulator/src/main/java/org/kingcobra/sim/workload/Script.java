@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /** Asks for so many operations, a few in each envelope, whatever it is told. */

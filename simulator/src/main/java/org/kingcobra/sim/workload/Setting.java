@@ -3,10 +3,10 @@ package org.kingcobra.sim.workload;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Genesis;
-import org.kingcobra.bft.Identity;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
 
 /**
  * Where a workload runs.

@@ -8,7 +8,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Model;

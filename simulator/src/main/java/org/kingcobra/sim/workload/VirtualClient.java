@@ -8,8 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
@@ -17,7 +15,9 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.TopicEvent;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The client interface in virtual time, for client classes that are simulated as they are shipped. What is submitted leaves with the

@@ -3,8 +3,8 @@ package org.kingcobra.sim.byzantine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.GroupSize;
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Stage;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.kernel.RandomStream;

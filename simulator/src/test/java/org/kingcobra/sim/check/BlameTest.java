@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.host.Execution;
-import org.kingcobra.bft.host.MerkleTree;
-import org.kingcobra.bft.host.SignedReplies;
-import org.kingcobra.bft.wire.SignedReply;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
 
 /** I11: whom a client must blame. The liar's signature counts; that of one of four says nothing of the truth. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Load;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Observer;

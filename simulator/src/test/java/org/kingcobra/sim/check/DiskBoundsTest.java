@@ -7,16 +7,16 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.Seats;
-import org.kingcobra.bft.replica.Holdings;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.kernel.SimDisk;
 
 /** I13 of the disk of seat 0, which checkpoints make room on, or should. */
 class DiskBoundsTest {
     private static final ByteString RECORD = ByteString.copyFrom(new byte[100]);
-    private static final Holdings NOTHING = new Holdings(0, 0, 0);
+    private static final ResourceUsage NOTHING = new ResourceUsage(0, 0, 0);
 
     /** So many have to settle behind a checkpoint before nothing of an earlier one is needed. */
     private static final int SETTLED_BEHIND = 4;
@@ -141,7 +141,7 @@ class DiskBoundsTest {
         told.checks.began(
                 told.queue.nowMicros(),
                 0,
-                new Life(Digest.ZERO, Seats.genesis(4), Optional.empty(), Optional.empty(), List.of()));
+                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
     }
 
     @Test

@@ -7,18 +7,18 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.host.Envelope.RequestedOperation;
-import org.kingcobra.bft.host.EnvelopeSigner;
-import org.kingcobra.bft.host.HostCommands;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.LogRecord;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Seats;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Validation.Verdict;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Judged;
 
 /** I18 and I19: common rules, and leaders who are left for nothing. Seat 0 leads first. */
@@ -118,7 +118,8 @@ class LeadershipTest {
     void whatAnEarlierRunHasDecidedMayBeSaidAtOnce() {
         Vote vote = told.membership.sign(1, told.replicas.get(1), SignedKind.STOP, new Slot(0, 1, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(vote));
-        told.checks.began(0, 1, new Life(Digest.ZERO, Seats.genesis(4), Optional.empty(), Optional.empty(), records));
+        told.checks.began(
+                0, 1, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records));
         stop(1, 1);
         expect();
     }
@@ -128,7 +129,8 @@ class LeadershipTest {
         stop(0, 1); // the leader itself
         Vote earlier = told.membership.sign(0, told.replicas.get(0), SignedKind.STOP, new Slot(0, 0, 0), Digest.ZERO);
         List<LogRecord> records = List.of(new LogRecord.Stopped(earlier));
-        told.checks.began(0, 0, new Life(Digest.ZERO, Seats.genesis(4), Optional.empty(), Optional.empty(), records));
+        told.checks.began(
+                0, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records));
         stop(1, 1);
         expect();
     }

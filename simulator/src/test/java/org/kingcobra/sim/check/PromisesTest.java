@@ -7,16 +7,16 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Certificate;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.LogRecord;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Seats;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
 
 /** I15: four replicas say things by hand, the last of them a liar. */
 class PromisesTest {
@@ -55,14 +55,15 @@ class PromisesTest {
     }
 
     private void begin(int seat, LogRecord... records) {
-        Life life = new Life(Digest.ZERO, Seats.genesis(4), Optional.empty(), Optional.empty(), List.of(records));
+        Incarnation life =
+                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of(records));
         told.checks.began(told.nowMicros, seat, life);
     }
 
     /** Another life, which knows that it has forgotten. */
     private void beginAnew(int seat) {
-        Life life =
-                new Life(Digest.of(ByteString.EMPTY), Seats.genesis(4), Optional.empty(), Optional.empty(), List.of());
+        Incarnation life = new Incarnation(
+                Digest.of(ByteString.EMPTY), Roster.genesis(4), Optional.empty(), Optional.empty(), List.of());
         told.checks.began(told.nowMicros, seat, life);
     }
 
@@ -217,7 +218,8 @@ class PromisesTest {
     void whatLiesBelowTheStateNeedsNoRecord() {
         say(write(0, 0, "a"));
         Certificate checkpoint = Certificate.of(List.of(vote(1, SignedKind.CHECKPOINT, 0, 1, "state")));
-        Life life = new Life(Digest.ZERO, Seats.genesis(4), Optional.empty(), Optional.of(checkpoint), List.of());
+        Incarnation life =
+                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.of(checkpoint), List.of());
         told.checks.began(told.nowMicros, 0, life);
         expectNothing();
     }
@@ -225,7 +227,7 @@ class PromisesTest {
     @Test
     void whatAnEarlierLifeSaidNeedsNoRecordOfTheNextOne() {
         say(write(0, 0, "a"));
-        Life next = Life.amnesiac(4, Digest.hasher().add(1).digest());
+        Incarnation next = Incarnation.amnesiac(4, Digest.hasher().add(1).digest());
         told.forgetful.add(0);
         told.checks.began(told.nowMicros, 0, next);
         told.checks.began(told.nowMicros, 0, next);

@@ -6,14 +6,14 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.order.Batch;
-import org.kingcobra.bft.order.Evidence;
-import org.kingcobra.bft.order.Life;
-import org.kingcobra.bft.order.Message;
-import org.kingcobra.bft.order.Seats;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
 
 /** I11: what a correct replica must report, and what it need not. */
 class ReportsTest {
@@ -84,7 +84,7 @@ class ReportsTest {
         told.checks.began(
                 told.nowMicros,
                 seat,
-                new Life(Digest.ZERO, Seats.genesis(4), Optional.empty(), Optional.empty(), List.of()));
+                new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
     }
 
     @Test

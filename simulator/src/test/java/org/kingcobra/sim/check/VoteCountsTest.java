@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
-import org.kingcobra.bft.GroupSize;
-import org.kingcobra.bft.order.SignedKind;
-import org.kingcobra.bft.order.Slot;
-import org.kingcobra.bft.order.Vote;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.kernel.SeatSet;
 
 class VoteCountsTest {

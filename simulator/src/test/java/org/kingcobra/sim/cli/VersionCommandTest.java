@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.runtime.Replicas;
+import org.kingcobra.bft.Replicas;
 
 class VersionCommandTest {
     @Test

@@ -19,13 +19,13 @@ import org.kingcobra.arbiter.Subject;
 import org.kingcobra.arbiter.Verdict;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.bft.ClientId;
-import org.kingcobra.bft.Digest;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.sim.cloud.CloudView.ReplicaView;
 

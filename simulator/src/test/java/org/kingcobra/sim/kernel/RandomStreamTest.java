@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Digest;
+import org.kingcobra.bft.model.Digest;
 
 class RandomStreamTest {
     // a seed must replay in ten years: if these numbers change, every replay string is worthless

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.GroupSize;
+import org.kingcobra.bft.model.GroupSize;
 
 class SeatSetTest {
     @Test

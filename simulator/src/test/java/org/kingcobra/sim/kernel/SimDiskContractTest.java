@@ -1,6 +1,6 @@
 package org.kingcobra.sim.kernel;
 
-import org.kingcobra.bft.log.Storage;
+import org.kingcobra.bft.internal.log.Storage;
 
 class SimDiskContractTest extends StorageContract {
     private static final long SECOND_MICROS = 1_000_000;

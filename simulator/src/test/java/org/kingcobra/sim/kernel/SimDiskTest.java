@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.log.Storage.Outcome;
+import org.kingcobra.bft.internal.log.Storage.Outcome;
 
 class SimDiskTest {
     private static final String FILE = "log";

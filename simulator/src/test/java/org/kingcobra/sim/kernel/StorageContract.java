@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.log.Storage;
-import org.kingcobra.bft.log.Storage.Outcome;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.log.Storage.Outcome;
 
 /** What a replica relies on, of simulated and of real files alike. */
 abstract class StorageContract {

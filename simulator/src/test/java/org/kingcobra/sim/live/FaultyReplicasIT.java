@@ -13,14 +13,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.crypto.Identities;
-import org.kingcobra.bft.runtime.ClientOptions;
-import org.kingcobra.bft.runtime.GroupOptions;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Each way to misbehave, in a real group under load: the answers stay right, the group goes on, and who can be proved faulty is named. */

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Deployment;
 import org.kingcobra.sim.Load;
 import org.kingcobra.sim.Report;

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;

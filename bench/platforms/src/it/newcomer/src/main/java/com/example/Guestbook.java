@@ -6,8 +6,8 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.crypto.Identities;
-import org.kingcobra.bft.runtime.Replicas;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Replicas;
 
 /** README's first example. The other applications use it from this project's jar. */
 public final class Guestbook implements StateMachine {

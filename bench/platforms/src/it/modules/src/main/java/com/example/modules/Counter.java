@@ -6,8 +6,8 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.crypto.Identities;
-import org.kingcobra.bft.runtime.Replicas;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Replicas;
 
 public final class Counter implements StateMachine {
     private int count;

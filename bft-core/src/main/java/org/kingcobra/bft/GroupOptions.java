@@ -1,0 +1,105 @@
+package org.kingcobra.bft;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * How a group is to run. Start from {@link #DEFAULT}.
+ *
+ * @param engine the engine's name; empty takes {@code smart}, the library's own
+ * @param clock microseconds since the epoch, as every replica of the group reads them
+ * @param clockPeriodMillis how often replicas tell their clocks while there is work; 0 for never, only on request
+ * @param client what its clients do
+ * @param nonce of the genesis; empty draws one
+ * @param replicas their identities by seat; empty generates them
+ * @param folder where replicas keep their files; empty keeps everything in memory
+ * @param links wraps the links of the group, so that tests can put faults between
+ */
+public record GroupOptions(
+        Optional<String> engine,
+        EngineSettings settings,
+        LongSupplier clock,
+        int clockPeriodMillis,
+        ClientOptions client,
+        Optional<ByteString> nonce,
+        List<Identity> replicas,
+        Optional<Folder> folder,
+        UnaryOperator<Links> links) {
+
+    public static final GroupOptions DEFAULT = new GroupOptions(
+            Optional.empty(),
+            EngineSettings.DEFAULT,
+            () -> Math.multiplyExact(System.currentTimeMillis(), 1_000L),
+            200,
+            ClientOptions.DEFAULT,
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            UnaryOperator.identity());
+
+    /**
+     * A group's folder. It holds the nonce, the replicas' private keys, readable by their owner alone, and a folder a replica.
+     *
+     * @param durability {@link Durability#DURABLE} or {@link Durability#ASYNC}
+     */
+    public record Folder(Path path, Durability durability) {
+        public Folder {
+            checkArgument(durability != Durability.MEMORY, "expected a mode that writes files, got %s", durability);
+        }
+    }
+
+    public GroupOptions {
+        checkArgument(clockPeriodMillis >= 0, "expected a clock period of at least 0 ms, got %s", clockPeriodMillis);
+        replicas = List.copyOf(replicas);
+    }
+
+    /**
+     * A group that lives in a folder: the first start makes it, each further one goes on with it. Whatever was acknowledged outlives the
+     * end of all replicas at once ({@link Durability#DURABLE}).
+     */
+    public static GroupOptions in(Path folder) {
+        return DEFAULT.withFolder(folder, Durability.DURABLE);
+    }
+
+    public GroupOptions withFolder(Path path, Durability durability) {
+        Optional<Folder> in = Optional.of(new Folder(path, durability));
+        return new GroupOptions(engine, settings, clock, clockPeriodMillis, client, nonce, replicas, in, links);
+    }
+
+    public GroupOptions withEngine(String name) {
+        return new GroupOptions(
+                Optional.of(name), settings, clock, clockPeriodMillis, client, nonce, replicas, folder, links);
+    }
+
+    public GroupOptions withSettings(EngineSettings newSettings) {
+        return new GroupOptions(engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder, links);
+    }
+
+    /** Replicas read this clock, and tell it only when {@link org.kingcobra.bft.ReplicaGroup#tellTime()} asks. */
+    public GroupOptions withManualClock(LongSupplier newClock) {
+        return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder, links);
+    }
+
+    public GroupOptions withClient(ClientOptions newClient) {
+        return new GroupOptions(engine, settings, clock, clockPeriodMillis, newClient, nonce, replicas, folder, links);
+    }
+
+    /** The same group again: equal nonces and keys give equal genesis and equal signatures. */
+    public GroupOptions withGenesis(ByteString newNonce, List<Identity> newReplicas) {
+        return new GroupOptions(
+                engine, settings, clock, clockPeriodMillis, client, Optional.of(newNonce), newReplicas, folder, links);
+    }
+
+    /** What the replicas send each other and their clients goes through what this makes of the group's own links. */
+    public GroupOptions withLinks(UnaryOperator<Links> newLinks) {
+        return new GroupOptions(engine, settings, clock, clockPeriodMillis, client, nonce, replicas, folder, newLinks);
+    }
+}

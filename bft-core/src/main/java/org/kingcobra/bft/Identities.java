@@ -1,0 +1,54 @@
+package org.kingcobra.bft;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import org.kingcobra.bft.crypto.SigningKey;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.JdkProvider;
+
+/** Makes identities. */
+public final class Identities {
+    public static final int SEED_BYTES = 32;
+
+    private static final SecureRandom RANDOM = ownRandom();
+
+    private Identities() {}
+
+    private static SecureRandom ownRandom() {
+        try {
+            return SecureRandom.getInstance("NativePRNG", JdkProvider.of("SUN", "SecureRandom", "NativePRNG"));
+        } catch (NoSuchAlgorithmException e) {
+            return new SecureRandom(); // as on Windows, whose Java has another one
+        }
+    }
+
+    /** A new identity that nobody else has. */
+    public static Identity generate() {
+        byte[] seed = new byte[SEED_BYTES];
+        RANDOM.nextBytes(seed);
+        return new SigningKey(seed);
+    }
+
+    /** The identity that a private seed of 32 bytes stands for; equal seeds give equal identities. */
+    public static Identity fromSeed(ByteString seed) {
+        checkArgument(seed.size() == SEED_BYTES, "expected a seed of %s bytes, got %s", SEED_BYTES, seed.size());
+        return new SigningKey(seed.toByteArray());
+    }
+
+    /** An identity that everybody can derive from its name: for tests and demonstrations only. */
+    public static Identity wellKnown(String name) {
+        return fromSeed(Digest.of(ByteString.copyFromUtf8("kingcobra well-known identity " + name))
+                .bytes());
+    }
+
+    /** 32 random bytes. */
+    public static ByteString nonce() {
+        byte[] nonce = new byte[SEED_BYTES];
+        RANDOM.nextBytes(nonce);
+        return ByteString.copyFrom(nonce);
+    }
+}

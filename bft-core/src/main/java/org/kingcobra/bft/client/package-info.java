@@ -1,8 +1,0 @@
-/**
- * What a client of a group does, without threads, clocks or links: open {@link org.kingcobra.bft.client.ClientCore} first. The library
- * runs it in {@code runtime}, the simulator in virtual time.
- */
-@NullMarked
-package org.kingcobra.bft.client;
-
-import org.jspecify.annotations.NullMarked;

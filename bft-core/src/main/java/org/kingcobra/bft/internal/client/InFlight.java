@@ -1,0 +1,192 @@
+package org.kingcobra.bft.internal.client;
+
+import com.google.common.collect.ImmutableList;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.client.OperationQueue.Asked;
+import org.kingcobra.bft.model.Limits;
+
+/** A client's envelopes that left: awaited, given up but still good for a retry, or answered. */
+final class InFlight<C> {
+    /**
+     * An envelope that needs no further answer, kept until every replica has answered, since a late answer may prove a replica faulty.
+     *
+     * @param replies none where replicas do not agree
+     * @param mayBeAskedFor whether somebody who was told nothing may ask again
+     */
+    record Answered(ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor) {
+        private static final int ANSWER_OVERHEAD_BYTES = 1_024;
+        private static final int REPLY_OVERHEAD_BYTES = 64;
+
+        Answered {
+            replies = ImmutableList.copyOf(replies);
+        }
+
+        /** What it takes once every replica has answered: the leaf of each, and what was read from one. */
+        private long bytes() {
+            long leaf = collector.accepted().map(bytes -> (long) bytes.size()).orElse(0L);
+            return (collector.replicas() + 1) * (leaf + ANSWER_OVERHEAD_BYTES)
+                    + (long) REPLY_OVERHEAD_BYTES * replies.size();
+        }
+    }
+
+    private final TreeMap<Long, OutgoingEnvelope<C>> awaited = new TreeMap<>();
+    private final TreeMap<Long, Answered> answered = new TreeMap<>();
+
+    void put(OutgoingEnvelope<C> envelope) {
+        awaited.put(envelope.firstOperation(), envelope);
+    }
+
+    boolean isEmpty() {
+        return awaited.isEmpty();
+    }
+
+    /** Forgets what was given up: the group has forgotten it too. */
+    void forgetOverdue() {
+        awaited.values().removeIf(OutgoingEnvelope::isOverdue);
+    }
+
+    /** The lowest one that is not given up. */
+    Optional<OutgoingEnvelope<C>> oldest() {
+        return awaited.values().stream()
+                .filter(envelope -> !envelope.isOverdue())
+                .findFirst();
+    }
+
+    /** When one is to be repeated or given up. */
+    long nextWakeMicros(long timeoutMicros) {
+        return awaited.values().stream()
+                .filter(envelope -> !envelope.isOverdue())
+                .mapToLong(envelope -> Math.min(envelope.nextRetryMicros(), envelope.sentMicros() + timeoutMicros))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    int inFlight() {
+        return (int) awaited.values().stream()
+                .filter(envelope -> !envelope.isOverdue())
+                .count();
+    }
+
+    /**
+     * The lowest operation that the client still awaits, if the one that it sends now has the given number. What was given up makes way for
+     * what is new: below the floor it can no longer take effect.
+     */
+    long floor(long sending) {
+        while (!awaited.isEmpty()
+                && awaited.firstEntry().getValue().isOverdue()
+                && sending - awaited.firstKey() >= Limits.WINDOW_OPERATIONS) {
+            awaited.pollFirstEntry();
+        }
+        return awaited.isEmpty() ? sending : Math.min(sending, awaited.firstKey());
+    }
+
+    Optional<OutgoingEnvelope<C>> awaited(long firstOperation) {
+        return Optional.ofNullable(awaited.get(firstOperation));
+    }
+
+    Optional<Answered> answered(long firstOperation) {
+        return Optional.ofNullable(answered.get(firstOperation));
+    }
+
+    /** The envelope on its way that holds the operation. */
+    Optional<OutgoingEnvelope<C>> awaiting(long operation) {
+        return Optional.ofNullable(awaited.floorEntry(operation))
+                .map(Map.Entry::getValue)
+                .filter(envelope -> envelope.contains(operation));
+    }
+
+    /** The reply to an operation whose envelope was answered after it was given up. */
+    Optional<Reply> replyTo(long operation) {
+        return Optional.ofNullable(answered.floorEntry(operation))
+                .filter(entry ->
+                        operation - entry.getKey() < entry.getValue().replies().size())
+                .map(entry -> entry.getValue().replies().get((int) (operation - entry.getKey())));
+    }
+
+    /** The number of an operation for which its caller waits no longer, if it is on its way. */
+    Optional<Long> abandon(C caller, UnaryOperator<C> successor) {
+        return awaited.values().stream()
+                .flatMapToLong(envelope -> envelope.abandon(caller, successor).stream())
+                .boxed()
+                .findFirst();
+    }
+
+    void finish(OutgoingEnvelope<C> envelope, List<Reply> replies) {
+        boolean mayBeAskedFor =
+                envelope.isAbandoned() || replies.stream().anyMatch(reply -> reply.is(HostStatus.EXPIRED));
+        awaited.remove(envelope.firstOperation());
+        answered.put(envelope.firstOperation(), new Answered(envelope.collector(), replies, mayBeAskedFor));
+    }
+
+    /** What the answers to an envelope prove, or make likely, and did not before. */
+    List<ReplicaFault> faults(OperationId firstOperation) {
+        return answered(firstOperation.number())
+                .filter(answer -> !answer.replies().isEmpty())
+                .map(answer -> answer.collector().contradictions().stream()
+                        .map(found ->
+                                found.fault(firstOperation, answer.replies().get(0)))
+                        .toList())
+                .orElse(List.of());
+    }
+
+    /** Forgets an envelope of which nothing more can be learned. */
+    void forgetIfSettled(long firstOperation) {
+        answered(firstOperation)
+                .filter(answer -> answer.collector().hasHeardAll() && !answer.mayBeAskedFor())
+                .ifPresent(settled -> answered.remove(firstOperation));
+    }
+
+    void forEachInFlight(Consumer<OutgoingEnvelope<C>> visitor) {
+        awaited.values().stream()
+                .filter(envelope -> !envelope.isOverdue())
+                .toList()
+                .forEach(visitor);
+    }
+
+    /** Forgets the oldest envelopes that were answered, and the oldest that were given up, beyond so many bytes of each. */
+    void forgetBeyond(long bytes) {
+        forgetOldest(answered, answer -> true, Answered::bytes, bytes);
+        forgetOldest(awaited, OutgoingEnvelope::isOverdue, OutgoingEnvelope::memoryBytes, bytes);
+    }
+
+    /** The last one is kept whatever it takes. */
+    private static <T> void forgetOldest(
+            NavigableMap<Long, T> entries, Predicate<T> which, ToLongFunction<T> weight, long bytesMax) {
+        long newerBytes = 0;
+        Iterator<T> newestFirst = entries.descendingMap().values().iterator();
+        while (newestFirst.hasNext()) {
+            T entry = newestFirst.next();
+            if (which.test(entry)) {
+                long bytes = newerBytes + weight.applyAsLong(entry);
+                if (newerBytes > 0 && bytes > bytesMax) {
+                    newestFirst.remove();
+                }
+                newerBytes = bytes;
+            }
+        }
+    }
+
+    /** Whoever still waits, when the client closes. */
+    List<C> takeAll() {
+        List<C> all = new ArrayList<>();
+        awaited.values()
+                .forEach(envelope ->
+                        envelope.operations().stream().map(Asked::caller).forEach(all::add));
+        awaited.clear();
+        return all;
+    }
+}

@@ -1,0 +1,92 @@
+package org.kingcobra.bft.internal.client;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.model.Limits;
+
+/** Operations that wait to be gathered into an envelope. */
+final class OperationQueue<C> {
+    /** An operation and who waits for its reply. */
+    record Asked<C>(RequestedOperation operation, C caller) {}
+
+    private final ClientCore.Settings settings;
+    private final ArrayDeque<Asked<C>> waiting = new ArrayDeque<>();
+    private long nextNumber;
+    private long waitingBytes;
+
+    OperationQueue(ClientCore.Settings settings, long firstNumber) {
+        this.settings = settings;
+        this.nextNumber = firstNumber;
+    }
+
+    void add(Asked<C> operation) {
+        waiting.add(operation);
+        waitingBytes += bytes(operation);
+    }
+
+    /** Takes one out that nobody waits for any more; false if it has left. */
+    boolean remove(C caller) {
+        Iterator<Asked<C>> operations = waiting.iterator();
+        while (operations.hasNext()) {
+            Asked<C> operation = operations.next();
+            if (operation.caller().equals(caller)) {
+                waitingBytes -= bytes(operation);
+                operations.remove();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The number that the next operation to leave will travel under. */
+    long nextNumber() {
+        return nextNumber;
+    }
+
+    /** Goes on with a number if that is higher than the next one, which it returns. */
+    long goOnFrom(long number) {
+        nextNumber = Math.max(nextNumber, number);
+        return nextNumber;
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Whether waiting for more would only delay a full envelope. */
+    boolean isFull() {
+        return waiting.size() >= settings.envelopeOperations() || waitingBytes >= settings.envelopeBytes();
+    }
+
+    /** The next envelope's operations, as many as its limits and the client's window allow; may be none. */
+    List<Asked<C>> take(long floor) {
+        List<Asked<C>> taken = new ArrayList<>();
+        long bytes = 0;
+        long most = Math.min(settings.envelopeOperations(), floor + Limits.WINDOW_OPERATIONS - nextNumber);
+        while (!waiting.isEmpty() && taken.size() < most) {
+            bytes += bytes(waiting.element());
+            if (bytes > settings.envelopeBytes() && !taken.isEmpty()) {
+                break;
+            }
+            waitingBytes -= bytes(waiting.element());
+            taken.add(waiting.remove());
+        }
+        nextNumber += taken.size();
+        return taken;
+    }
+
+    private static int bytes(Asked<?> operation) {
+        return operation.operation().payload().size() + Limits.OPERATION_OVERHEAD_BYTES;
+    }
+
+    List<C> takeAll() {
+        List<C> all = waiting.stream().map(Asked::caller).toList();
+        waiting.clear();
+        waitingBytes = 0;
+        nextNumber += all.size();
+        return all;
+    }
+}

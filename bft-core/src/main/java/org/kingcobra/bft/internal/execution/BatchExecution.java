@@ -1,0 +1,251 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.kingcobra.bft.model.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.PublishedEvent;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.WorkMeter;
+
+/** One batch on its way: the answers so far and the digest of what was executed. */
+final class BatchExecution {
+    private final ReplicaHost.Parts parts;
+    private final long sequence;
+    private final Digest.Hasher executed;
+    private final List<Execution.Answer> answers = new ArrayList<>();
+    private final List<Execution.Answer> events = new ArrayList<>();
+    private final List<Digest> waitingOn = new ArrayList<>();
+    private final WorkShares shares = new WorkShares();
+    private int commandIndex;
+    private long answerBytes;
+
+    BatchExecution(ReplicaHost.Parts parts, long sequence, Digest chainHead) {
+        this.parts = parts;
+        this.sequence = sequence;
+        this.executed = Digest.hasher().add(chainHead).add(sequence);
+    }
+
+    void execute(ByteString bytes, Digest digest) {
+        Optional<Envelope> valid = parts.check().check(bytes, digest).toOptional();
+        executed.add(digest);
+        // a forged or malformed envelope changes nothing (rule 2), nor does one from the future (rule 16)
+        valid.filter(envelope -> envelope.isPossibleAt(sequence)).ifPresent(this::execute);
+    }
+
+    private void execute(Envelope envelope) {
+        ClientWindow window = parts.state().clients.open(envelope.client());
+        window.raiseFloor(envelope.floor());
+        List<Reply> replies = execute(envelope, window);
+        parts.state().clients.close(window);
+        ByteString leaf = WindowCodec.answer(envelope, replies);
+        answerBytes += leaf.size();
+        answers.add(new Execution.Answer(Optional.of(envelope.client()), Optional.empty(), leaf));
+    }
+
+    private List<Reply> execute(Envelope envelope, ClientWindow window) {
+        EnvelopeExecution execution = new EnvelopeExecution(envelope, window, index -> run(envelope, index));
+        List<Reply> replies = execution.replies(this::hasRoomAfter);
+        long resultBytes =
+                replies.stream().mapToLong(reply -> reply.result().size()).sum();
+        boolean isCutShort = resultBytes < Limits.ENVELOPE_RESULT_BYTES_MAX
+                && replies.get(replies.size() - 1).is(HostStatus.AHEAD);
+        if (isCutShort || execution.isPutOff()) {
+            waitingOn.add(envelope.digest());
+        }
+        return replies;
+    }
+
+    /** Whether more can be answered to an envelope, and published: what finds no room is not executed. */
+    private boolean hasRoomAfter(long resultBytes) {
+        return resultBytes < Limits.ENVELOPE_RESULT_BYTES_MAX
+                && answerBytes + resultBytes < parts.rules().batchAnswerBytesMax();
+    }
+
+    /** Runs the operation if its client's share of the batch allows it; {@link EnvelopeExecution#PUT_OFF} otherwise. */
+    private Reply run(Envelope envelope, int index) {
+        if (parts.state().clients.isReplica(envelope.client())) {
+            parts.journal().work().start(Long.MAX_VALUE); // what falls due is nobody's share
+            return execute(envelope, index);
+        }
+        int payloadBytes = envelope.operations().get(index).payload().size();
+        long steps = shares.left(envelope.client(), payloadBytes);
+        if (steps < 0) {
+            return EnvelopeExecution.PUT_OFF;
+        }
+        WorkMeter work = parts.journal().work();
+        work.start(steps);
+        Reply reply = execute(envelope, index);
+        long spent = ServiceFailure.isError(reply) ? steps : steps - work.stepsLeft();
+        shares.spent(envelope.client(), payloadBytes, spent);
+        return reply.equals(EnvelopeExecution.PUT_OFF) && WorkShares.isWhole(steps, payloadBytes)
+                ? Reply.refused(HostStatus.TOO_MUCH_WORK)
+                : reply;
+    }
+
+    private Reply execute(Envelope envelope, int index) {
+        RequestedOperation operation = envelope.operations().get(index);
+        long timeBefore = now();
+        Ordered command = new Ordered(
+                sequence,
+                commandIndex++,
+                new OperationId(envelope.client(), envelope.firstOperation() + index),
+                operation.payload(),
+                timeBefore,
+                new Origin(envelope.bytes(), index));
+        int mark = parts.journal().mark();
+        Transition transition = runGuarded(command, operation.service());
+        Reply reply = bounded(transition.reply());
+        if (reply.effective()) {
+            transition.publications().forEach(this::publish);
+        } else {
+            parts.journal().undoTo(mark);
+        }
+        parts.journal().commit();
+        return reply;
+    }
+
+    private Transition runGuarded(Ordered command, int tag) {
+        CommandContext context =
+                new CommandContext(parts.services(), parts.journal().work(), command);
+        if (tag == HostCommands.TAG) {
+            return guarded(HostState.NAME, context, () -> runHostCommand(command));
+        }
+        OptionalInt position = parts.services().position(tag);
+        return position.isEmpty()
+                ? new Transition(Reply.refused(HostStatus.UNKNOWN_SERVICE), List.of())
+                : guarded(
+                        parts.services().name(position.getAsInt()),
+                        context,
+                        () -> new Transition(context.apply(position.getAsInt()), context.publications()));
+    }
+
+    /**
+     * What a client sends must not stop a replica, even where it finds a bug in a service. What the journal holds is taken back; where
+     * a service has changed more than that, the reply says that the rest stands.
+     */
+    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    private Transition guarded(String service, CommandContext context, Supplier<Transition> call) {
+        int mark = parts.journal().mark();
+        WorkMeter work = parts.journal().work();
+        try {
+            Transition transition = call.get();
+            return work.isExhausted() && context.isUndoable() ? Transition.PUT_OFF : transition;
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            parts.journal().undoTo(mark);
+            if (work.isExhausted() && context.isUndoable()) {
+                return Transition.PUT_OFF;
+            }
+            parts.failures().add(new ServiceFailure(service, context.toString(), thrown));
+            return new Transition(ServiceFailure.reply(thrown, context.isUndoable()), List.of());
+        }
+    }
+
+    private Transition runHostCommand(Ordered command) {
+        Reply reply = parts.commands().apply(command);
+        long now = now();
+        if (!reply.effective() || now == command.agreedTimeMicros()) {
+            return new Transition(reply, List.of());
+        }
+        check(now > command.agreedTimeMicros(), "agreed time went from %s to %s", command.agreedTimeMicros(), now);
+        return tellTime(at(now, command), reply);
+    }
+
+    /**
+     * Tells every service that agreed time advanced. What a service does with it stands or falls by itself: one that fails
+     * keeps neither the clock nor the others from going on.
+     */
+    private Transition tellTime(Ordered command, Reply reading) {
+        Reply reply = reading;
+        List<CommandContext.Publication> publications = new ArrayList<>();
+        for (int position = 0; position < parts.services().count(); position++) {
+            Transition told = tellTime(command, position);
+            publications.addAll(told.publications());
+            if (told.reply().is(HostStatus.SERVICE_FAILED)) {
+                reply = Reply.ended(HostStatus.SERVICE_FAILED, told.reply().result());
+            }
+        }
+        return new Transition(reply, publications);
+    }
+
+    private Transition tellTime(Ordered command, int position) {
+        CommandContext context =
+                new CommandContext(parts.services(), parts.journal().work(), command);
+        return guarded(parts.services().name(position), context, () -> {
+            Reply reply = context.tellTime(position);
+            if (!reply.effective()) {
+                throw new IllegalStateException("a service above refused what follows, with status " + reply.status());
+            }
+            return new Transition(reply, context.publications());
+        });
+    }
+
+    private Ordered at(long agreedTimeMicros, Ordered command) {
+        return new Ordered(
+                command.sequence(),
+                command.index(),
+                command.operation(),
+                command.payload(),
+                agreedTimeMicros,
+                command.origin());
+    }
+
+    /** A copy, since it is remembered: a service may answer with a piece of something large, all of which would stay in memory. */
+    private Reply bounded(Reply reply) {
+        if (reply.result().isEmpty()) {
+            return reply;
+        }
+        return reply.result().size() <= Limits.RESULT_BYTES_MAX
+                ? new Reply(
+                        reply.effective(),
+                        reply.status(),
+                        ByteString.copyFrom(reply.result().asReadOnlyByteBuffer()))
+                : Reply.refused(HostStatus.RESULT_TOO_LARGE);
+    }
+
+    private void publish(CommandContext.Publication publication) {
+        PublishedEvent event = parts.state().events.next(publication, sequence);
+        ByteString leaf = Leaf.newBuilder().setEvent(event).build().toByteString();
+        answerBytes += leaf.size();
+        events.add(new Execution.Answer(Optional.empty(), Optional.of(publication.topic()), leaf));
+    }
+
+    Execution end() {
+        parts.state().events.forgetIfTooMany();
+        parts.journal().commit();
+        answers.addAll(events);
+        MerkleTree tree = new MerkleTree(Lists.transform(answers, Execution.Answer::leaf));
+        Digest chainHead = executed.add(tree.root()).digest();
+        return new Execution(
+                sequence,
+                chainHead,
+                List.copyOf(answers),
+                tree,
+                List.copyOf(waitingOn),
+                parts.failures().take());
+    }
+
+    private long now() {
+        return parts.state().time.get().nowMicros();
+    }
+
+    /** What one command came to in the services. */
+    private record Transition(Reply reply, List<CommandContext.Publication> publications) {
+        static final Transition PUT_OFF = new Transition(EnvelopeExecution.PUT_OFF, List.of());
+    }
+}

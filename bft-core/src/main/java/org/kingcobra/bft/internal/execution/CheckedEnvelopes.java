@@ -1,0 +1,77 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * Checks envelopes and remembers those that were found valid: a check is a pure function of the bytes, so that remembering its
+ * answer changes nothing but the cost. One thread at a time.
+ */
+public final class CheckedEnvelopes implements EnvelopeReader {
+    private static final long KEPT_BYTES_MAX = 64L << 20;
+
+    private final EnvelopeCheck check;
+    private final LinkedHashMap<Digest, Envelope> valid = new LinkedHashMap<>();
+    private final long keptBytesMax;
+    private long keptBytes;
+
+    public CheckedEnvelopes(EnvelopeCheck check) {
+        this(check, KEPT_BYTES_MAX);
+    }
+
+    /** @param keptBytesMax what may be remembered, in bytes of memory */
+    public CheckedEnvelopes(EnvelopeCheck check, long keptBytesMax) {
+        this.check = check;
+        this.keptBytesMax = keptBytesMax;
+    }
+
+    @Override
+    public Decoded<Envelope> check(ByteString bytes) {
+        return check(bytes, Digest.of(bytes));
+    }
+
+    @Override
+    public Decoded<Envelope> check(ByteString bytes, Digest digest) {
+        Envelope known = valid.get(digest);
+        return known == null ? checkAndKeep(bytes, digest) : Decoded.valid(known);
+    }
+
+    private Decoded<Envelope> checkAndKeep(ByteString bytes, Digest digest) {
+        Decoded<Envelope> found = check.check(bytes, digest);
+        found.toOptional().ifPresent(this::keep);
+        return found;
+    }
+
+    private void keep(Envelope envelope) {
+        valid.put(envelope.digest(), envelope);
+        keptBytes += envelope.memoryBytes();
+        while (keptBytes > keptBytesMax) {
+            Envelope oldest = valid.values().iterator().next();
+            keptBytes -= oldest.memoryBytes();
+            valid.remove(oldest.digest());
+        }
+    }
+
+    /** What is remembered, in bytes of memory. */
+    long keptBytes() {
+        return keptBytes;
+    }
+
+    /** The envelope, if the bytes are one. */
+    Optional<Envelope> read(ByteString bytes, Digest digest) {
+        return check(bytes, digest).toOptional();
+    }
+
+    /** The envelope of bytes that were found to be one before, whether or not that is remembered. */
+    Optional<Envelope> parse(ByteString bytes, Digest digest) {
+        return Optional.ofNullable(valid.get(digest)).or(() -> check.parse(bytes, digest));
+    }
+
+    /** As {@link EnvelopeCheck#isForged}. */
+    boolean isForged(ByteString bytes, Digest digest) {
+        return !valid.containsKey(digest) && check.isForged(bytes);
+    }
+}

@@ -1,0 +1,215 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.kingcobra.bft.model.Invariants.check;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.Page;
+
+/**
+ * What is remembered of one client: which operations were executed, from its floor upwards, and what they came to
+ * (rule 16). Results are kept within a limit; that an operation was executed is never forgotten above the floor.
+ */
+final class ClientWindow {
+    private final ClientId client;
+    private final long openedAt;
+    private final TreeMap<Long, ExecutedRun> runs = new TreeMap<>();
+    private final WindowHistory history = new WindowHistory();
+    private long floor;
+    private long sequence;
+    private long lastActive;
+    private long resultBytes;
+    private long bytes;
+    private @Nullable Page page;
+
+    /**
+     * A window in which nothing was executed.
+     *
+     * @param openedAt the sequence of the first batch after which it is in force
+     */
+    ClientWindow(ClientId client, long floor, long openedAt) {
+        this.client = client;
+        this.floor = floor;
+        this.openedAt = openedAt;
+    }
+
+    /** Where it stands in the state that is digested. */
+    void placedIn(Page newPage) {
+        page = newPage;
+    }
+
+    /** To be called before anything of it changes. */
+    void changing() {
+        if (page != null) {
+            page.changing();
+        }
+    }
+
+    long openedAt() {
+        return openedAt;
+    }
+
+    ClientId client() {
+        return client;
+    }
+
+    long floor() {
+        return floor;
+    }
+
+    /** The lowest operation number that was never executed and lies above all that were. */
+    long firstFree() {
+        return runs.isEmpty()
+                ? floor
+                : Math.max(floor, runs.lastEntry().getValue().end());
+    }
+
+    /** When it was last used, as a count of envelopes. */
+    long lastActive() {
+        return lastActive;
+    }
+
+    /** @param batch the sequence of all changes until it is used again */
+    void usedAt(long count, long batch, int window) {
+        lastActive = count;
+        changesAt(batch, window);
+    }
+
+    /** All changes from now on are of this batch; of how it was more than a window of batches ago nothing is kept. */
+    void changesAt(long batch, int window) {
+        sequence = batch;
+        history.forgetBefore(batch - window);
+    }
+
+    WindowHistory history() {
+        return history;
+    }
+
+    Collection<ExecutedRun> runs() {
+        return runs.values();
+    }
+
+    /** What it takes in memory; a function of its content. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** What its results take of that. */
+    long resultBytes() {
+        return resultBytes;
+    }
+
+    /** Forgets everything below; a lower floor than before is ignored. */
+    void raiseFloor(long newFloor) {
+        if (newFloor > floor) {
+            history.add(new WindowHistory.Raise(sequence, floor));
+            floor = newFloor;
+        }
+        while (!runs.isEmpty() && runs.firstEntry().getValue().end() <= floor) {
+            ExecutedRun gone = runs.pollFirstEntry().getValue();
+            history.add(new WindowHistory.Passed(gone.first(), gone.end(), gone.sequence(), sequence));
+            bytes -= gone.bytes();
+            resultBytes -= gone.resultBytes();
+        }
+    }
+
+    boolean isAhead(long number) {
+        return number - floor >= Limits.WINDOW_OPERATIONS;
+    }
+
+    /** The run in which the operation was executed; of no use below the floor. */
+    Optional<ExecutedRun> find(long number) {
+        Map.Entry<Long, ExecutedRun> nearest = runs.floorEntry(number);
+        return nearest != null && number < nearest.getValue().end()
+                ? Optional.of(nearest.getValue())
+                : Optional.empty();
+    }
+
+    void remember(ExecutedRun run) {
+        check(
+                run.count() > 0 && run.first() >= floor && !isAhead(run.end() - 1),
+                "operations %s to %s, floor %s",
+                run.first(),
+                run.end() - 1,
+                floor);
+        check(find(run.end() - 1).isEmpty() && find(run.first()).isEmpty(), "operation %s executed twice", run.first());
+        run.trim();
+        run.executedAt(sequence);
+        put(run);
+    }
+
+    /** Takes back what it held when it was encoded: also a run that a raised floor has cut. Its history is added by the caller. */
+    void restore(long activity, List<ExecutedRun> encoded) {
+        lastActive = activity;
+        encoded.forEach(this::put);
+    }
+
+    private void put(ExecutedRun run) {
+        runs.put(run.first(), run);
+        bytes += run.bytes();
+        resultBytes += run.resultBytes();
+        if (resultBytes > Limits.RESULT_BYTES_PER_CLIENT) {
+            forgetResults(Limits.RESULT_BYTES_PER_CLIENT / 2);
+        }
+    }
+
+    /** Forgets what operations came to, not that they were executed. */
+    void forgetResults() {
+        forgetResults(0);
+    }
+
+    private void forgetResults(long bytesLeft) {
+        for (ExecutedRun run : runs.values()) {
+            if (resultBytes <= bytesLeft) {
+                return;
+            }
+            bytes -= run.resultBytes();
+            resultBytes -= run.resultBytes();
+            run.forgetResults();
+        }
+    }
+
+    /** Whether all operations in a range were executed or have expired. */
+    boolean isSpent(long first, long end) {
+        long number = Math.max(first, floor);
+        for (Optional<ExecutedRun> run = find(number); run.isPresent() && number < end; run = find(number)) {
+            number = run.get().end();
+        }
+        return number >= end;
+    }
+
+    /** Whether, after an earlier batch, all operations in a range were executed or had expired. */
+    boolean wasSpentAfter(long batch, long first, long end) {
+        long number = Math.max(first, history.floorAfter(batch, floor));
+        while (number < end) {
+            long next = endOfRunExecutedBy(batch, number);
+            if (next <= number) {
+                return false;
+            }
+            number = next;
+        }
+        return true;
+    }
+
+    private long endOfRunExecutedBy(long batch, long number) {
+        return find(number)
+                .filter(run -> run.sequence() <= batch)
+                .map(ExecutedRun::end)
+                .or(() -> history.find(number, batch).map(WindowHistory.Passed::end))
+                .orElse(number);
+    }
+
+    /** Forgets what was executed, and raises the floor so that nothing of it can be executed again. */
+    void forgetEverything(long batch, int window) {
+        changesAt(batch, window);
+        if (!runs.isEmpty()) {
+            raiseFloor(runs.lastEntry().getValue().end());
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
+
+/**
+ * A client's signed operations with consecutive numbers.
+ *
+ * @param bytes the whole envelope as received
+ * @param digest of the bytes
+ * @param firstOperation the number of the first operation, from 1
+ * @param floor the lowest number whose reply the client still awaits, from 1 to firstOperation
+ */
+public record Envelope(
+        ByteString bytes,
+        Digest digest,
+        ClientId client,
+        long firstOperation,
+        long floor,
+        List<RequestedOperation> operations) {
+    /** What an envelope takes in memory beside its bytes and a copy of them, and what each operation adds, rounded up. */
+    private static final int ENVELOPE_OBJECT_BYTES = 512;
+
+    private static final int OPERATION_OBJECT_BYTES = 64;
+
+    /** The number after that of the last operation. */
+    public long end() {
+        return firstOperation + operations.size();
+    }
+
+    /** Whether a client can have come as far as its last operation when the batch of this sequence is executed. */
+    boolean isPossibleAt(long sequence) {
+        return end() - 1 <= Limits.operationMax(sequence);
+    }
+
+    /** What it takes in memory: for bounds of what is kept. */
+    public int memoryBytes() {
+        return ENVELOPE_OBJECT_BYTES + 2 * bytes.size() + OPERATION_OBJECT_BYTES * operations.size();
+    }
+
+    /** One operation as it was asked for. */
+    public record RequestedOperation(int service, ByteString payload) {
+        /**
+         * Tells it from another operation under the same number. Not a cryptographic hash: both are signed by one client,
+         * and one that makes two collide gets its own earlier reply.
+         */
+        long fingerprint() {
+            long payloadHash = Hashing.farmHashFingerprint64()
+                    .hashBytes(payload.toByteArray())
+                    .asLong();
+            return payloadHash * 31 + service;
+        }
+    }
+}

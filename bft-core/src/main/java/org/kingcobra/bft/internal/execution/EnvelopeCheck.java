@@ -1,0 +1,150 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.Operation;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
+
+/**
+ * Whether bytes are an envelope of this group, signed by the client that it names: a pure function of the bytes, checked before
+ * a vote and again at execution (rules 2 and 3). Total: whatever the bytes, a value or a reason. What is around the
+ * signed body has one encoding only: else whoever relays an envelope could make many of it, each valid, each ordered
+ * and answered. So could whoever signs an operation beyond the window: the envelope would never be spent.
+ */
+public final class EnvelopeCheck implements EnvelopeReader {
+    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra envelope 1");
+
+    private static final String UNSIGNED = "expected a signature of the client that is named";
+
+    private static final byte BODY_TAG = (SignedEnvelope.BODY_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+
+    private final Digest group;
+    private final SignatureCheck signatures;
+
+    public EnvelopeCheck(Digest group, SignatureCheck signatures) {
+        this.group = group;
+        this.signatures = signatures;
+    }
+
+    /** What a client signs. */
+    public static Digest signedDigest(ByteString body) {
+        return Digest.hasher().addSized(DOMAIN).add(body).digest();
+    }
+
+    /**
+     * Whether bytes are well-formed and name a client that has not signed them. Whoever signs a proposal of such bytes has
+     * not checked them: proof, as anybody finds the same, offline. Bytes that are no envelope name nobody.
+     */
+    public boolean isForged(ByteString bytes) {
+        return check(bytes).match(envelope -> false, UNSIGNED::equals);
+    }
+
+    @Override
+    public Decoded<Envelope> check(ByteString bytes) {
+        return check(bytes, Digest.of(bytes));
+    }
+
+    @Override
+    public Decoded<Envelope> check(ByteString bytes, Digest digest) {
+        return form(bytes, digest)
+                .match(
+                        form -> isSigned(form) ? Decoded.valid(form.envelope()) : Decoded.invalid(UNSIGNED),
+                        Decoded::invalid);
+    }
+
+    /** The envelope of bytes that are known to be one: no signature is checked. */
+    Optional<Envelope> parse(ByteString bytes, Digest digest) {
+        return form(bytes, digest).toOptional().map(Form::envelope);
+    }
+
+    private boolean isSigned(Form form) {
+        Digest signed = signedDigest(form.signed().getBody());
+        return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());
+    }
+
+    /** What bytes are but for the signature, which may be anything. */
+    private record Form(SignedEnvelope signed, Envelope envelope) {}
+
+    private Decoded<Form> form(ByteString bytes, Digest digest) {
+        if (bytes.size() > Limits.ENVELOPE_BYTES_MAX) {
+            return Decoded.invalid("expected at most " + Limits.ENVELOPE_BYTES_MAX + " bytes, got " + bytes.size());
+        }
+        try {
+            CodedInputStream input = bytes.newCodedInput();
+            input.enableAliasing(true); // what never changes need not be copied
+            SignedEnvelope signed = SignedEnvelope.parseFrom(input);
+            if (!isOnlyEncoding(signed, bytes)) {
+                return Decoded.invalid("expected the only encoding of a SignedEnvelope");
+            }
+            EnvelopeBody body = EnvelopeBody.parseFrom(signed.getBody());
+            String reason = reasonAgainst(body);
+            return reason.isEmpty()
+                    ? Decoded.valid(new Form(signed, envelope(bytes, digest, body)))
+                    : Decoded.invalid(reason);
+        } catch (IOException e) {
+            return Decoded.invalid("expected a SignedEnvelope: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Whether nothing is written at greater length than it needs, twice, or in another order: of two fields that are there once each, as
+     * short as can be, the first comes first.
+     */
+    private static boolean isOnlyEncoding(SignedEnvelope signed, ByteString bytes) {
+        return signed.getUnknownFields().getSerializedSize() == 0
+                && signed.getSerializedSize() == bytes.size()
+                && !signed.getBody().isEmpty()
+                && bytes.byteAt(0) == BODY_TAG;
+    }
+
+    private static Envelope envelope(ByteString bytes, Digest digest, EnvelopeBody body) {
+        ClientId client = new ClientId(body.getClient());
+        return new Envelope(bytes, digest, client, body.getFirstOperation(), body.getFloor(), operations(body));
+    }
+
+    /** The first thing that is wrong with the form of the body, or nothing. */
+    private String reasonAgainst(EnvelopeBody body) {
+        int count = body.getOperationsCount();
+        if (!body.getGroup().equals(group.bytes())) {
+            return "expected an envelope for group " + group.abbreviated();
+        }
+        if (body.getClient().size() != ClientId.BYTES) {
+            return "expected a public key of 32 bytes, got " + body.getClient().size();
+        }
+        if (count < 1 || count > Limits.ENVELOPE_OPERATIONS_MAX) {
+            return "expected 1 to " + Limits.ENVELOPE_OPERATIONS_MAX + " operations, got " + count;
+        }
+        if (body.getFirstOperation() < 1 || body.getFirstOperation() > Long.MAX_VALUE - count) {
+            return "expected operation numbers from 1, got " + body.getFirstOperation();
+        }
+        if (body.getFloor() < 1 || body.getFloor() > body.getFirstOperation()) {
+            return "expected a floor from 1 to the first operation, got " + body.getFloor();
+        }
+        if (body.getFirstOperation() + count - body.getFloor() > Limits.WINDOW_OPERATIONS) {
+            return "expected operations within the window that the floor " + body.getFloor() + " opens, got up to "
+                    + (body.getFirstOperation() + count - 1);
+        }
+        return "";
+    }
+
+    private static List<RequestedOperation> operations(EnvelopeBody body) {
+        ImmutableList.Builder<RequestedOperation> operations =
+                ImmutableList.builderWithExpectedSize(body.getOperationsCount());
+        for (Operation operation : body.getOperationsList()) {
+            operations.add(new RequestedOperation(operation.getService(), operation.getPayload()));
+        }
+        return operations.build();
+    }
+}

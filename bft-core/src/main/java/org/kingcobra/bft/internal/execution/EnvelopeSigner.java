@@ -1,0 +1,40 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.Operation;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/** The client's half of {@link EnvelopeCheck}. */
+public final class EnvelopeSigner {
+    private final Digest group;
+    private final Identity identity;
+
+    public EnvelopeSigner(Digest group, Identity identity) {
+        this.group = group;
+        this.identity = identity;
+    }
+
+    /** Signs operations with consecutive numbers; the bytes are what replicas order. */
+    public ByteString sign(long firstOperation, long floor, List<RequestedOperation> operations) {
+        EnvelopeBody.Builder body = EnvelopeBody.newBuilder()
+                .setGroup(group.bytes())
+                .setClient(identity.id().key())
+                .setFirstOperation(firstOperation)
+                .setFloor(floor);
+        for (RequestedOperation operation : operations) {
+            body.addOperations(
+                    Operation.newBuilder().setService(operation.service()).setPayload(operation.payload()));
+        }
+        ByteString bytes = body.build().toByteString();
+        return SignedEnvelope.newBuilder()
+                .setBody(bytes)
+                .setSignature(identity.sign(EnvelopeCheck.signedDigest(bytes)))
+                .build()
+                .toByteString();
+    }
+}

@@ -1,0 +1,37 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * What one batch came to.
+ *
+ * @param chainHead digest over every batch so far and its replies
+ * @param leaves encoded {@code Leaf} messages: one an envelope that was executed, then one an event
+ * @param waitingOn digests of the envelopes that stay pending although they were ordered: the batch had no room for all of their
+ *     answers, or another change of the membership was pending
+ * @param failures what services threw, in this batch and in reads before it; to be logged
+ */
+public record Execution(
+        long sequence,
+        Digest chainHead,
+        List<Answer> leaves,
+        MerkleTree tree,
+        List<Digest> waitingOn,
+        List<ServiceFailure> failures) {
+    /** One that has settled every envelope. */
+    public Execution(long sequence, Digest chainHead, List<Answer> leaves, MerkleTree tree) {
+        this(sequence, chainHead, leaves, tree, List.of(), List.of());
+    }
+
+    /**
+     * One leaf and whom it is for.
+     *
+     * @param client who asked, or empty for an event
+     * @param topic the event's topic, or empty for a reply
+     */
+    public record Answer(Optional<ClientId> client, Optional<String> topic, ByteString leaf) {}
+}

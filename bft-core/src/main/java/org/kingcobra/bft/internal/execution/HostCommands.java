@@ -1,0 +1,104 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.BitSet;
+import java.util.Optional;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.wire.ClockReading;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Rejoin;
+import org.kingcobra.bft.model.Genesis;
+
+/** The commands that the host itself executes, all from replicas. */
+public final class HostCommands {
+    /** The tag that they carry. */
+    public static final int TAG = 0;
+
+    /** Of a life after the first. */
+    public static final int NONCE_BYTES = 32;
+
+    private final Genesis genesis;
+    private final HostState state;
+    private final HostRules rules;
+    private final BitSet readThisBatch = new BitSet();
+
+    HostCommands(Genesis genesis, HostState state, HostRules rules) {
+        this.rules = rules;
+        this.genesis = genesis;
+        this.state = state;
+    }
+
+    /** What a replica submits to tell its clock. */
+    public static ByteString clockReading(long epochMicros) {
+        return HostCommand.newBuilder()
+                .setClockReading(ClockReading.newBuilder().setEpochMicros(epochMicros))
+                .build()
+                .toByteString();
+    }
+
+    /** What a replica submits that has lost its votes: it begins a new life (rule 11). */
+    public static ByteString rejoin(ByteString nonce) {
+        return HostCommand.newBuilder()
+                .setRejoin(Rejoin.newBuilder().setNonce(nonce))
+                .build()
+                .toByteString();
+    }
+
+    void beginBatch() {
+        readThisBatch.clear();
+    }
+
+    Reply apply(Ordered command) {
+        try {
+            HostCommand decoded = HostCommand.parseFrom(command.payload());
+            return switch (decoded.getCommandCase()) {
+                case CLOCK_READING ->
+                    readClock(command, decoded.getClockReading().getEpochMicros());
+                case REJOIN -> rejoin(command, decoded.getRejoin().getNonce());
+                case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading or a rejoin");
+            };
+        } catch (InvalidProtocolBufferException e) {
+            return Reply.malformed("expected a HostCommand");
+        }
+    }
+
+    private Reply rejoin(Ordered command, ByteString nonce) {
+        int seat = genesis.replicas().indexOf(command.client());
+        if (nonce.size() != NONCE_BYTES) {
+            return Reply.malformed("expected a nonce of " + NONCE_BYTES + " bytes, got " + nonce.size());
+        }
+        if (seat < 0) {
+            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        }
+        if (state.clients.floor(command.client()) < command.operation().number()) {
+            return Reply.malformed("expected the floor at the number of a rejoin, so that no earlier one comes back");
+        }
+        Memberships now = state.memberships.get();
+        Optional<HostStatus> refusal = now.refusal(seat, nonce, command.sequence(), rules);
+        if (refusal.isEmpty()) {
+            state.memberships.set(now.rejoined(seat, nonce, command.sequence(), rules));
+        }
+        return refusal.map(Reply::refused).orElse(Reply.DONE);
+    }
+
+    /**
+     * A replica's latest reading is the one with the highest number, so that no leader can keep an old one for later; at most one counts in
+     * a batch (rule 12).
+     */
+    private Reply readClock(Ordered command, long epochMicros) {
+        int replica = genesis.replicas().indexOf(command.client());
+        if (replica < 0) {
+            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        }
+        boolean isLatest = command.operation().number() >= state.clients.firstFree(command.client());
+        if (readThisBatch.get(replica) || !isLatest) {
+            return Reply.refused(HostStatus.STALE_CLOCK_READING);
+        }
+        readThisBatch.set(replica);
+        state.time.set(state.time.get().after(replica, epochMicros));
+        return Reply.DONE;
+    }
+}

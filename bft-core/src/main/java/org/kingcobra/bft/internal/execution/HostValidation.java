@@ -1,0 +1,133 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * External validity by the rules of a replica's host (rule 2). Two replicas give one verdict for a batch at a sequence,
+ * whichever of the states between s-W and s-1 each is in.
+ */
+public final class HostValidation implements Validation {
+    private final CheckedEnvelopes envelopes;
+    private final Supplier<ReplicaHost> host;
+
+    /** @param host the one of now, as a transferred state may bring another */
+    public HostValidation(CheckedEnvelopes envelopes, Supplier<ReplicaHost> host) {
+        this.envelopes = envelopes;
+        this.host = host;
+    }
+
+    @Override
+    public Verdict judge(Batch batch, long sequence) {
+        boolean isValid = true;
+        Set<Digest> digests = new TreeSet<>();
+        Set<ClientId> clocks = new TreeSet<>();
+        for (int i = 0; i < batch.envelopes().size(); i++) {
+            ByteString bytes = batch.envelopes().get(i);
+            Optional<Envelope> envelope = envelopes.read(bytes, batch.digests().get(i));
+            if (envelope.isEmpty() && envelopes.isForged(bytes, batch.digests().get(i))) {
+                return Verdict.HOLDS_A_FORGED_ENVELOPE;
+            }
+            isValid = isValid
+                    && envelope.filter(valid -> digests.add(valid.digest())
+                                    && valid.isPossibleAt(sequence)
+                                    && tellsNoClockTwice(valid, clocks)
+                                    && !host.get().wasSpentFor(sequence, valid))
+                            .isPresent();
+        }
+        return isValid ? Verdict.VALID : Verdict.INVALID;
+    }
+
+    /** At most one reading a replica and batch, so that no leader can play with their order (rule 12). */
+    private boolean tellsNoClockTwice(Envelope envelope, Set<ClientId> clocks) {
+        boolean isOnce = true;
+        if (host.get().isReplica(envelope.client())) {
+            for (Envelope.RequestedOperation operation : envelope.operations()) {
+                isOnce = isOnce && (!isClockReading(operation) || clocks.add(envelope.client()));
+            }
+        }
+        return isOnce;
+    }
+
+    private static boolean isClockReading(Envelope.RequestedOperation operation) {
+        try {
+            return operation.service() == HostCommands.TAG
+                    && HostCommand.parseFrom(operation.payload()).hasClockReading();
+        } catch (InvalidProtocolBufferException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public Batch proposable(Batch waiting) {
+        Set<Digest> digests = new TreeSet<>();
+        Set<ClientId> clocks = new TreeSet<>();
+        return waiting.only(i -> envelopes
+                .read(waiting.envelopes().get(i), waiting.digests().get(i))
+                .filter(valid -> isOpen(valid) && digests.add(valid.digest()) && tellsNoClockTwice(valid, clocks))
+                .isPresent());
+    }
+
+    /** Whether it can be in the next batch. */
+    private boolean isOpen(Envelope envelope) {
+        return !host.get().isSpent(envelope) && envelope.isPossibleAt(host.get().sequence() + 1);
+    }
+
+    @Override
+    public int forgedEnvelope(Batch batch) {
+        for (int i = 0; i < batch.envelopes().size(); i++) {
+            if (envelopes.isForged(batch.envelopes().get(i), batch.digests().get(i))) {
+                return i;
+            }
+        }
+        throw new IllegalArgumentException("expected a batch that holds a forged envelope");
+    }
+
+    @Override
+    public Applicant admits(ByteString envelope, Digest digest) {
+        return envelopes.check(envelope, digest).match(this::admits, Applicant::refused);
+    }
+
+    private Applicant admits(Envelope valid) {
+        if (host.get().isSpent(valid)) {
+            return Applicant.refused("every operation was executed before, or has expired");
+        } else if (!isOpen(valid)) {
+            return Applicant.refused(
+                    "expected operation numbers that a client can have reached by now, got up to " + (valid.end() - 1));
+        } else if (!tellsNoClockTwice(valid, new TreeSet<>())) { // it would be pending for ever, ahead of others
+            return Applicant.refused("expected one clock reading at most");
+        }
+        return Applicant.of(valid.client());
+    }
+
+    @Override
+    public boolean isSpent(ByteString envelope, Digest digest) {
+        return envelopes.parse(envelope, digest).filter(host.get()::isSpent).isPresent();
+    }
+
+    /** What a client is told that sends again what was executed already. */
+    public Optional<ByteString> answerToSpent(ByteString envelope) {
+        return envelopes
+                .read(envelope, Digest.of(envelope))
+                .filter(host.get()::isSpent)
+                .map(host.get()::answerToSpent);
+    }
+
+    /** Whether evidence convicts whom it accuses: it is signed, and an envelope that it calls forged is. */
+    public static boolean proves(Evidence evidence, Membership membership, EnvelopeCheck check) {
+        return evidence.isSigned(membership)
+                && (!(evidence instanceof Evidence.ForgedEnvelope forged)
+                        || check.isForged(forged.batch().envelopes().get(forged.index())));
+    }
+}

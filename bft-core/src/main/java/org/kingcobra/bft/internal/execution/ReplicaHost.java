@@ -1,0 +1,234 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.kingcobra.bft.model.Invariants.check;
+import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
+
+import com.google.protobuf.ByteString;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.FrozenState;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.WorkMeter;
+
+/**
+ * One replica without its surroundings: a pure function from decided batches to replies, events and a chain of digests. Equal
+ * batches give equal states, replies and digests, byte for byte. One thread at a time.
+ */
+public final class ReplicaHost {
+    private final Parts parts;
+    private long sequence;
+    private Digest chainHead;
+
+    /**
+     * @param check {@link EnvelopeCheck#check} or anything that gives the same answers, such as a memory of them
+     */
+    public ReplicaHost(Genesis genesis, EnvelopeReader check, List<Mount> mounts) {
+        this(genesis, check, mounts, HostRules.SEQUENTIAL);
+    }
+
+    /** As the other, for a group that orders by these rules. */
+    public ReplicaHost(Genesis genesis, EnvelopeReader check, List<Mount> mounts, HostRules rules) {
+        Journal journal = new Journal(rules.pageBytes());
+        HostState state = new HostState(genesis, journal, rules);
+        HostCommands commands = new HostCommands(genesis, state, rules);
+        MountedServices services = new MountedServices(mounts, journal);
+        parts = new Parts(rules, check, journal, state, commands, services, new ServiceFailure.Log());
+        chainHead = genesis.groupId();
+        journal.commit();
+    }
+
+    public long sequence() {
+        return sequence;
+    }
+
+    public Digest chainHead() {
+        return chainHead;
+    }
+
+    public long agreedTimeMicros() {
+        return parts.state.time.get().nowMicros();
+    }
+
+    /** The number with which a client can go on that has nothing on its way, also one that has forgotten its own. */
+    public long firstFreeOperation(ClientId client) {
+        return Math.max(parts.state.clients.firstFree(client), Limits.freshOperation(sequence));
+    }
+
+    /** The membership that decides the next sequence. */
+    public MembershipChange membership() {
+        return parts.state.memberships.get().at(sequence + 1);
+    }
+
+    /** The last membership that was ordered, whether or not it has begun. */
+    public MembershipChange newestMembership() {
+        return parts.state.memberships.get().last();
+    }
+
+    /** The membership that will follow on that, if one is decided; a batch that decides one is executed once. */
+    public Optional<MembershipChange> nextMembership() {
+        return Optional.of(parts.state.memberships.get().last()).filter(last -> last.firstSequence() > sequence + 1);
+    }
+
+    /** Executes the next batch. */
+    public Execution apply(DecidedBatch batch) {
+        check(batch.sequence() == sequence + 1, "batch %s after %s", batch.sequence(), sequence);
+        sequence = batch.sequence();
+        parts.commands.beginBatch();
+        parts.state.clients.beginBatch(sequence);
+        BatchExecution run = new BatchExecution(parts, sequence, chainHead);
+        for (int i = 0; i < batch.envelopes().size(); i++) {
+            run.execute(batch.envelopes().get(i), batch.digest(i));
+        }
+        Execution execution = run.end();
+        chainHead = execution.chainHead();
+        return execution;
+    }
+
+    /** The mounted service of this class, to look at between two batches; must not be changed. */
+    public <S extends Service> S service(Class<S> type) {
+        MountedServices services = parts.services();
+        return type.cast(services.at(services.below(services.count(), type)));
+    }
+
+    /**
+     * Answers a question to one service from the state of now, unordered: what this replica says, to be believed with others'
+     * ({@link org.kingcobra.bft.internal.order.FastRead}). Changes nothing.
+     */
+    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    public Reply read(int tag, ByteString query) {
+        OptionalInt position = parts.services.position(tag);
+        if (position.isEmpty()) {
+            return Reply.refused(HostStatus.UNKNOWN_SERVICE);
+        }
+        int mark = parts.journal.mark();
+        WorkMeter work = parts.journal.work();
+        work.start(WorkShares.CLIENT_STEPS_MAX);
+        try {
+            Reply reply = parts.services.at(position.getAsInt()).read(query);
+            boolean fits = reply.result().size() <= Limits.RESULT_BYTES_MAX;
+            return fits ? reply : Reply.refused(HostStatus.RESULT_TOO_LARGE);
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            if (work.isExhausted()) {
+                return Reply.refused(HostStatus.TOO_MUCH_WORK);
+            }
+            String service = parts.services.name(position.getAsInt());
+            parts.failures.add(new ServiceFailure(service, "a read after batch " + sequence, thrown));
+            return ServiceFailure.reply(thrown, true);
+        } finally {
+            parts.journal.undoTo(mark);
+            parts.journal.commit();
+        }
+    }
+
+    /** Whether nothing of the envelope is left to be executed: each of its operations was, or has expired. */
+    public boolean isSpent(Envelope envelope) {
+        return parts.state.clients.isSpent(envelope);
+    }
+
+    /**
+     * Whether nothing of the envelope was left to be executed in the state that decides what is valid at a sequence: the one
+     * W before it, which was executed here at most W-1 batches ago.
+     */
+    boolean wasSpentFor(long judged, Envelope envelope) {
+        long asOf = judged - parts.rules.window();
+        check(asOf <= sequence && sequence < judged, "sequence %s judged after %s", judged, sequence);
+        return parts.state.clients.wasSpentAfter(asOf, envelope);
+    }
+
+    boolean isReplica(ClientId client) {
+        return parts.state.clients.isReplica(client);
+    }
+
+    /** The leaf that answers a {@link #isSpent spent} envelope, from memory; changes nothing. */
+    public ByteString answerToSpent(Envelope envelope) {
+        return parts.state.clients.answerToSpent(envelope);
+    }
+
+    /** The digest of every part of the state, by name; brings what changed up to date. */
+    public SortedMap<String, Digest> stateRoots() {
+        SortedMap<String, Digest> roots = new TreeMap<>();
+        roots.put(parts.state.space.name(), parts.state.space.root());
+        for (StateSpace space : parts.services.spaces()) {
+            roots.put(space.name(), space.root());
+        }
+        return roots;
+    }
+
+    /** The whole state as it is now, page by page; equal states give equal images. */
+    public StateImage snapshot() {
+        return freeze().image();
+    }
+
+    private FrozenState freeze() {
+        FrozenState state = new FrozenState(sequence, chainHead);
+        parts.state.space.addTo(state);
+        parts.services.spaces().forEach(space -> space.addTo(state));
+        return state;
+    }
+
+    /**
+     * The state that a checkpoint vouches for. If a service throws when it is asked for its state, it does so at every replica: then
+     * the checkpoint holds no state, the group goes on, and nobody can be given this state.
+     */
+    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    public FrozenState checkpoint() {
+        try {
+            return freeze();
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            parts.failures.add(new ServiceFailure("a service", "the snapshot of batch " + sequence, thrown));
+            return new FrozenState(sequence, chainHead);
+        }
+    }
+
+    /** Replaces the state. On failure this host is unusable and must be thrown away. */
+    public void restore(StateImage image) throws MalformedStateException {
+        StateSummary summary = image.readSummary();
+        int expected = 1 + parts.services.count();
+        if (summary.getSpacesCount() != expected
+                || summary.getSequence() < 0
+                || summary.getChainHead().size() != Digest.BYTES) {
+            throw new MalformedStateException("expected the state of " + expected + " spaces");
+        }
+        Iterator<Page> pages = image.pages().iterator();
+        parts.state.space.restore(summary.getSpaces(0), pages);
+        for (int i = 1; i < expected; i++) {
+            parts.services.spaces().get(i - 1).restore(summary.getSpaces(i), pages);
+        }
+        if (pages.hasNext()) {
+            throw new MalformedStateException("expected no more pages than the summary of a state names");
+        }
+        sequence = summary.getSequence();
+        chainHead = new Digest(summary.getChainHead());
+        parts.journal.commit();
+    }
+
+    /** What a batch is executed with. */
+    record Parts(
+            HostRules rules,
+            EnvelopeReader check,
+            Journal journal,
+            HostState state,
+            HostCommands commands,
+            MountedServices services,
+            ServiceFailure.Log failures) {}
+}

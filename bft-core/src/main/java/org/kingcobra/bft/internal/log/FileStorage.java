@@ -1,0 +1,347 @@
+package org.kingcobra.bft.internal.log;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/**
+ * A replica's files in a folder of its own, which is locked while this is open. {@link #append} and {@link #delete} only queue;
+ * one thread writes, in order. {@link #sync} is a group commit: one sync of the device serves everything that was queued before.
+ *
+ * <p>After the first error of the device nothing is written any more. Nobody can tell then what the disk holds, so the replica must
+ * stop, and start again from what it finds.
+ */
+public final class FileStorage implements Storage, AutoCloseable {
+    /** What is queued is written when somebody waits for it, or when it has grown to this. */
+    private static final int WRITE_BYTES = 1 << 20;
+
+    /** When more is queued, {@link #append} waits for the disk. */
+    private static final long QUEUE_BYTES_MAX = 64L << 20;
+
+    /** Zeros are written ahead only where there is room for so many times as much. */
+    private static final int PLENTY = 64;
+
+    private final ReplicaFolder folder;
+    private final long bytesMax;
+    private final Thread thread;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition hasWork = lock.newCondition();
+    private final Condition hasWritten = lock.newCondition();
+    private final TreeMap<String, Content> files = new TreeMap<>();
+    private List<Task> queue = new ArrayList<>();
+    private List<Waiting> syncs = new ArrayList<>();
+    private long queuedBytes;
+    private long roomBytes;
+    private boolean isShort;
+    private boolean isWriting;
+    private boolean isClosing;
+    private Optional<Throwable> failure = Optional.empty();
+
+    /** A file, and where it ends with all that is queued for it. */
+    private static final class Content {
+        private final GrowingFile file;
+        private long end;
+
+        Content(GrowingFile file) {
+            this.file = file;
+            this.end = file.allocated();
+        }
+    }
+
+    /** Bytes for the end of a file; none where it is to be deleted. */
+    private record Task(GrowingFile file, Optional<ByteString> bytes, boolean isHint) {}
+
+    private record Waiting(Runnable synced, Consumer<Throwable> failed) {}
+
+    private record Work(List<Task> tasks, List<Waiting> syncs, boolean isShort, boolean isLast) {}
+
+    private FileStorage(Path name, ReplicaFolder folder, long bytesMax) throws IOException {
+        this.folder = folder;
+        this.bytesMax = bytesMax;
+        folder.files().forEach((file, found) -> files.put(file, new Content(found)));
+        thread = new Thread(this::run, "kingcobra-log-" + name.getFileName());
+        thread.setDaemon(true);
+    }
+
+    /**
+     * Opens a replica's folder, which is made if there is none, with as much room as the disk has.
+     *
+     * @throws IOException if the device fails, or another replica, in this or another process, uses the folder
+     */
+    public static FileStorage open(Path folder) throws IOException {
+        return open(folder, Long.MAX_VALUE);
+    }
+
+    /**
+     * As {@link #open(Path)}, with less room.
+     *
+     * @param bytesMax of all files together; for what goes beyond there is no space
+     */
+    public static FileStorage open(Path folder, long bytesMax) throws IOException {
+        checkArgument(bytesMax > 0, "expected room for at least 1 byte, got %s", bytesMax);
+        ReplicaFolder opened = ReplicaFolder.open(folder);
+        try {
+            FileStorage storage = new FileStorage(folder, opened, bytesMax);
+            storage.thread.start();
+            return storage;
+        } catch (IOException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    /** Queues. Waits only where the disk is 64 MiB behind. */
+    @Override
+    public Outcome append(String file, ByteString bytes) {
+        return append(file, bytes, false);
+    }
+
+    @Override
+    public Outcome hint(String file, ByteString bytes) {
+        return append(file, bytes, true);
+    }
+
+    private Outcome append(String file, ByteString bytes, boolean isHint) {
+        lock.lock();
+        try {
+            while (queuedBytes > QUEUE_BYTES_MAX && takesMore()) {
+                hasWritten.awaitUninterruptibly();
+            }
+            if (!takesMore()) {
+                return Outcome.FAILED;
+            }
+            Optional<Content> known = Optional.ofNullable(files.get(file));
+            Content content = known.orElseGet(() -> new Content(folder.file(file)));
+            long end = content.end + bytes.size();
+            if (!takeRoom(end - Math.max(content.end, content.file.allocated()))) {
+                return Outcome.NO_SPACE;
+            }
+            content.end = end;
+            files.put(file, content);
+            queue.add(new Task(content.file, Optional.of(bytes), isHint));
+            queuedBytes += bytes.size();
+            if (queuedBytes >= WRITE_BYTES) {
+                hasWork.signal();
+            }
+            return Outcome.WRITTEN;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean takesMore() {
+        return failure.isEmpty() && !isClosing;
+    }
+
+    /** For bytes that no file has allocated yet. */
+    private boolean takeRoom(long bytes) {
+        if (bytes <= 0) {
+            return true;
+        }
+        roomBytes = bytes <= roomBytes ? roomBytes : look();
+        boolean hasRoom = bytes <= roomBytes;
+        roomBytes -= hasRoom ? bytes : 0;
+        isShort |= !hasRoom;
+        return hasRoom;
+    }
+
+    /** How much is free, without what is queued: the device does not know of that yet. */
+    private long look() {
+        long held = 0;
+        long unseen = 0;
+        for (Content content : files.values()) {
+            held += Math.max(content.end, content.file.allocated());
+            unseen += Math.max(0, content.end - content.file.allocated());
+        }
+        try {
+            return Math.min(bytesMax - held, folder.freeBytes() - unseen);
+        } catch (IOException e) {
+            return 0; // a device that cannot tell is not to be relied on
+        }
+    }
+
+    @Override
+    public void delete(String file) {
+        lock.lock();
+        try {
+            Optional.ofNullable(files.remove(file))
+                    .ifPresent(content -> queue.add(new Task(content.file, Optional.empty(), false)));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public SortedSet<String> files() {
+        lock.lock();
+        try {
+            return new TreeSet<>(files.keySet());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Waits until everything queued is written.
+     *
+     * @throws java.io.UncheckedIOException if the device does not give the file: it may be whole, so it is not taken for lost
+     */
+    @Override
+    public ByteString read(String file) {
+        lock.lock();
+        try {
+            while ((isWriting || !queue.isEmpty()) && takesMore()) {
+                hasWork.signal();
+                hasWritten.awaitUninterruptibly();
+            }
+            Content content = files.get(file);
+            return content == null ? ByteString.EMPTY : content.file.read(content.end);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Asks for everything that was appended and deleted so far to be on disk. One of the two is called, once, by the thread that
+     * writes: it must neither block nor throw. Neither is called after {@link #close}.
+     *
+     * @param failed the device has failed, now or before: the replica must stop
+     */
+    public void sync(Runnable synced, Consumer<Throwable> failed) {
+        lock.lock();
+        try {
+            syncs.add(new Waiting(synced, failed));
+            hasWork.signal();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Writes and syncs what is queued, and gives the folder free. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            isClosing = true;
+            hasWork.signal();
+        } finally {
+            lock.unlock();
+        }
+        if (Thread.currentThread() != thread) {
+            Uninterruptibles.joinUninterruptibly(thread);
+        }
+    }
+
+    private void run() {
+        boolean isOpen = true;
+        while (isOpen) {
+            Work work = take();
+            List<GrowingFile> synced = new ArrayList<>();
+            Optional<Throwable> failed = failure.or(() -> perform(work, synced));
+            settle(failed);
+            work.syncs().forEach(sync -> failed.ifPresentOrElse(sync.failed(), sync.synced()));
+            synced.forEach(this::writeAhead);
+            isOpen = !work.isLast();
+        }
+        end();
+    }
+
+    private Work take() {
+        lock.lock();
+        try {
+            // others wait for this thread where they read, or have queued too much
+            while (syncs.isEmpty() && queuedBytes < WRITE_BYTES && !lock.hasWaiters(hasWritten) && !isClosing) {
+                hasWork.awaitUninterruptibly();
+            }
+            Work work = new Work(queue, syncs, isShort, isClosing);
+            isShort = false;
+            queue = new ArrayList<>();
+            syncs = new ArrayList<>();
+            queuedBytes = 0;
+            isWriting = true;
+            return work;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void settle(Optional<Throwable> failed) {
+        lock.lock();
+        try {
+            failure = failed;
+            isWriting = false;
+            roomBytes = 0; // others write to the device, too: look again
+            hasWritten.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whatever goes wrong is the device's failure to those who wait. */
+    @SuppressWarnings("IllegalCatch") // the bottom of a thread: it is told, and nothing is written any more
+    private Optional<Throwable> perform(Work work, List<GrowingFile> synced) {
+        try {
+            if (work.isShort()) {
+                folder.makeRoom();
+            }
+            for (Task task : work.tasks()) {
+                if (task.bytes().isPresent()) {
+                    folder.write(task.file(), task.bytes().get(), task.isHint());
+                } else {
+                    folder.delete(task.file());
+                }
+            }
+            folder.flush();
+            if (work.isLast() || !work.syncs().isEmpty()) {
+                synced.addAll(folder.sync());
+            }
+            return Optional.empty();
+        } catch (IOException | RuntimeException | Error e) {
+            return Optional.of(e);
+        }
+    }
+
+    /** After those who wait were told. */
+    private void writeAhead(GrowingFile file) {
+        long ahead = file.wantsAhead();
+        if (ahead > 0 && hasPlentyOf(ahead)) {
+            try {
+                folder.extend(file, ahead);
+            } catch (IOException e) {
+                settle(Optional.of(e));
+            }
+        }
+    }
+
+    private boolean hasPlentyOf(long bytes) {
+        lock.lock();
+        try {
+            return look() / PLENTY >= bytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void end() {
+        try (folder) {
+            for (Content content : files.values()) {
+                content.file.close(failure.isEmpty());
+            }
+        } catch (IOException e) {
+            failure = failure.or(() -> Optional.of(e)); // nobody is there to be told, and what was synced stays
+        }
+    }
+}

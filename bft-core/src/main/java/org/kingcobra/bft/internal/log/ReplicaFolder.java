@@ -1,0 +1,221 @@
+package org.kingcobra.bft.internal.log;
+
+import com.google.protobuf.ByteString;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A replica's folder, locked while it is open. One thread writes. */
+final class ReplicaFolder implements Closeable {
+    private static final String LOCK = "lock";
+
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    /** So many syncs leave hints out before one takes them along. */
+    private static final int HINTS_WAIT = 64;
+
+    /** Free space that stays free, since others may take some before what was promised is written; of a small disk, a part. */
+    private static final long SPARE_BYTES_MAX = 64L << 20;
+
+    private static final int SPARE_PART = 16;
+
+    /** How many segments that are not needed any more wait to be written over. */
+    private static final int SPARES = 2;
+
+    private static final int SPARE_FILE_BYTES_MIN = 1 << 20;
+    private static final String SPARE = "spare-";
+
+    private final Path path;
+    private final FileChannel lock;
+    private final FileStore device;
+    private final long spareBytes;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final LinkedHashSet<GrowingFile> unsynced = new LinkedHashSet<>();
+    /** With hints alone since they were synced. */
+    private final LinkedHashSet<GrowingFile> hints = new LinkedHashSet<>();
+
+    private int syncsWithoutHints;
+    private final ArrayDeque<GrowingFile> spares = new ArrayDeque<>();
+    private long sparesSoFar;
+    private Optional<GrowingFile> buffered = Optional.empty();
+    private boolean hasOtherNames = true;
+
+    private ReplicaFolder(Path path, FileChannel lock) throws IOException {
+        this.path = path;
+        this.lock = lock;
+        this.device = Files.getFileStore(path);
+        this.spareBytes = Math.min(SPARE_BYTES_MAX, device.getTotalSpace() / SPARE_PART);
+    }
+
+    /** Makes it if there is none. */
+    static ReplicaFolder open(Path folder) throws IOException {
+        Path path = folder.toAbsolutePath().normalize();
+        create(path);
+        FileChannel lock = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            lock(lock, path);
+            return new ReplicaFolder(path, lock);
+        } catch (IOException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    /** With the folders above it, each certainly on disk. */
+    private static void create(Path folder) throws IOException {
+        Path above = folder.getParent();
+        if (above != null && !Files.isDirectory(folder)) {
+            create(above);
+            Files.createDirectories(folder);
+            syncNames(above);
+        }
+    }
+
+    private static void lock(FileChannel file, Path folder) throws IOException {
+        try {
+            if (file.tryLock() == null) {
+                throw new IOException("expected a folder that no other process uses, one uses " + folder
+                        + ": end it first, or choose another folder");
+            }
+        } catch (OverlappingFileLockException e) {
+            throw new IOException(
+                    "expected a folder that no other replica uses, one of this process uses " + folder
+                            + ": close it first, or choose another folder",
+                    e);
+        }
+    }
+
+    private static void syncNames(Path folder) throws IOException {
+        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
+            names.force(true);
+        }
+    }
+
+    /** What is there, by name. The next sync covers it, too: a process that was killed leaves what no disk holds yet. */
+    SortedMap<String, GrowingFile> files() throws IOException {
+        TreeMap<String, GrowingFile> files = new TreeMap<>();
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(path, Files::isRegularFile)) {
+            for (Path file : found) {
+                files.put(file.getFileName().toString(), new GrowingFile(file, Files.size(file)));
+            }
+        }
+        files.remove(LOCK);
+        for (String spare : List.copyOf(files.tailMap(SPARE).keySet())) {
+            if (spare.startsWith(SPARE)) {
+                Optional.ofNullable(files.remove(spare)).orElseThrow().delete();
+            }
+        }
+        unsynced.addAll(files.values());
+        return files;
+    }
+
+    GrowingFile file(String name) {
+        return new GrowingFile(path.resolve(name), 0);
+    }
+
+    /** What may be promised to be written; any thread may ask. */
+    long freeBytes() throws IOException {
+        return device.getUsableSpace() - spareBytes;
+    }
+
+    /** At the end of the file, at the latest when {@link #flush} returns: what follows for the same file goes with it. */
+    void write(GrowingFile file, ByteString piece, boolean isHint) throws IOException {
+        (isHint ? hints : unsynced).add(file);
+        if (file.allocated() == 0) {
+            hasOtherNames = true;
+            if (file.isSegment() && !spares.isEmpty()) {
+                file.beginOver(spares.remove());
+            }
+        }
+        if (!buffered.equals(Optional.of(file))) {
+            flush();
+            buffered = Optional.of(file);
+        }
+        for (ByteBuffer bytes : piece.asReadOnlyByteBufferList()) {
+            while (bytes.hasRemaining()) {
+                int copied = Math.min(bytes.remaining(), buffer.remaining());
+                buffer.put(bytes.slice().limit(copied));
+                bytes.position(bytes.position() + copied);
+                if (!buffer.hasRemaining()) {
+                    flush();
+                }
+            }
+        }
+    }
+
+    void flush() throws IOException {
+        if (buffered.isPresent() && buffer.position() > 0) {
+            buffered.get().write(buffer.flip());
+            buffer.clear();
+        }
+    }
+
+    void delete(GrowingFile file) throws IOException {
+        flush();
+        hasOtherNames = true;
+        unsynced.remove(file);
+        hints.remove(file);
+        if (file.isSegment() && file.allocated() >= SPARE_FILE_BYTES_MIN && spares.size() < SPARES) {
+            file.moveTo(path.resolve(SPARE + sparesSoFar++));
+            spares.add(file);
+        } else {
+            file.delete();
+        }
+    }
+
+    /** Everything up to now is on disk afterwards, hints perhaps. Gives the files that were synced. */
+    List<GrowingFile> sync() throws IOException {
+        flush();
+        syncsWithoutHints++;
+        if (unsynced.isEmpty() || syncsWithoutHints > HINTS_WAIT) {
+            unsynced.addAll(hints);
+            hints.clear();
+            syncsWithoutHints = 0;
+        }
+        for (GrowingFile file : unsynced) {
+            file.sync();
+        }
+        if (hasOtherNames) {
+            syncNames(path);
+            hasOtherNames = false;
+        }
+        List<GrowingFile> synced = List.copyOf(unsynced);
+        unsynced.clear();
+        return synced;
+    }
+
+    void extend(GrowingFile file, long bytes) throws IOException {
+        unsynced.add(file);
+        file.extend(bytes);
+    }
+
+    /** Gives up what is kept for speed alone. */
+    void makeRoom() throws IOException {
+        for (GrowingFile spare : spares) {
+            spare.delete();
+        }
+        spares.clear();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            makeRoom();
+        } finally {
+            lock.close();
+        }
+    }
+}

@@ -1,0 +1,293 @@
+package org.kingcobra.bft.internal.log;
+
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.CertificateCodec;
+import org.kingcobra.bft.internal.wire.SnapshotProto;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+
+/**
+ * A replica's snapshots. Each has a file that says who wrote it, at which checkpoint, and of which pages the state consists. The pages are
+ * in files of their own, which snapshots share: a snapshot writes what has changed since the one before. A file of pages is given up when
+ * half of it is out of date, or when it is no larger than all that is newer. So there are few, and all together are at most twice as
+ * large as the state.
+ */
+final class SnapshotFiles {
+    /** A file of pages that is as large as this is ended, and stays while half of it is needed. */
+    static final int FILE_BYTES = 64 << 20;
+
+    private static final int PIECE_BYTES = 1 << 20;
+
+    /** In which file a page is, and how much it takes there. */
+    private record Place(long file, int bytes) {}
+
+    private final Storage storage;
+    private final ByteString owner;
+    /** The pages of the newest snapshot. */
+    private Map<Digest, Place> places = new LinkedHashMap<>();
+    /** Files of pages by snapshot. */
+    private final TreeMap<Long, NavigableSet<Long>> uses = new TreeMap<>();
+
+    private final TreeMap<Long, Long> fileBytes = new TreeMap<>();
+    private long lastFile;
+
+    SnapshotFiles(Storage storage, ByteString owner) {
+        this.storage = storage;
+        this.owner = owner;
+        NavigableSet<Long> files = LogFiles.numbers(storage, LogFiles.PAGES);
+        this.lastFile = files.isEmpty() ? 0 : files.last();
+    }
+
+    static String name(long sequence) {
+        return LogFiles.name(LogFiles.SNAPSHOT, sequence);
+    }
+
+    NavigableSet<Long> sequences() {
+        return LogFiles.numbers(storage, LogFiles.SNAPSHOT);
+    }
+
+    /** Forgets a snapshot; gives the files that nobody needs without it. */
+    List<String> drop(long sequence) {
+        List<String> files = new ArrayList<>();
+        files.add(name(sequence));
+        NavigableSet<Long> used = uses.remove(sequence);
+        if (used != null) {
+            used.stream()
+                    .filter(file -> uses.values().stream().noneMatch(others -> others.contains(file)))
+                    .map(file -> LogFiles.name(LogFiles.PAGES, file))
+                    .forEach(files::add);
+        }
+        return files;
+    }
+
+    /** Files of pages that belong to no snapshot: a crash has left them. */
+    List<String> unused() {
+        TreeSet<Long> unused = new TreeSet<>(LogFiles.numbers(storage, LogFiles.PAGES));
+        uses.values().forEach(unused::removeAll);
+        return unused.stream().map(file -> LogFiles.name(LogFiles.PAGES, file)).toList();
+    }
+
+    /** Writes a snapshot; where there is no room for all of it, none of it stays. */
+    Storage.Outcome write(Recovered.Snapshot snapshot) {
+        Writing writing = new Writing(snapshot);
+        Storage.Outcome outcome = writing.write();
+        if (outcome == Storage.Outcome.WRITTEN) {
+            places = writing.written;
+            uses.put(snapshot.sequence(), ImmutableSortedSet.copyOf(writing.files()));
+            fileBytes.putAll(writing.newFiles);
+            fileBytes.keySet().retainAll(uses.get(snapshot.sequence()));
+        } else {
+            writing.newFiles.keySet().forEach(file -> storage.delete(LogFiles.name(LogFiles.PAGES, file)));
+            storage.delete(name(snapshot.sequence()));
+        }
+        return outcome;
+    }
+
+    /** One snapshot that is being written. */
+    private final class Writing {
+        private final Recovered.Snapshot snapshot;
+        private final LinkedHashMap<Digest, Page> distinct = new LinkedHashMap<>();
+        private final LinkedHashMap<Digest, Place> written = new LinkedHashMap<>();
+        private final TreeMap<Long, Long> newFiles = new TreeMap<>();
+        private Chain chain = Chain.START;
+
+        Writing(Recovered.Snapshot snapshot) {
+            this.snapshot = snapshot;
+            snapshot.state().pages().forEach(page -> distinct.put(page.digest(), page));
+        }
+
+        Storage.Outcome write() {
+            Storage.Outcome outcome = append(digest -> !places.containsKey(digest));
+            if (outcome == Storage.Outcome.WRITTEN) {
+                Set<Long> givenUp = givenUp();
+                outcome = append(digest -> !written.containsKey(digest)
+                        && givenUp.contains(place(digest).file()));
+            }
+            distinct.keySet().forEach(digest -> written.computeIfAbsent(digest, places::get));
+            return outcome == Storage.Outcome.WRITTEN ? writeHead() : outcome;
+        }
+
+        private Place place(Digest digest) {
+            return Objects.requireNonNull(places.get(digest));
+        }
+
+        /** Files of which half is out of date, or that are no larger than all that is newer. */
+        private Set<Long> givenUp() {
+            TreeMap<Long, Long> needed = new TreeMap<>();
+            for (Digest digest : distinct.keySet()) {
+                if (!written.containsKey(digest)) {
+                    needed.merge(place(digest).file(), (long) place(digest).bytes(), Long::sum);
+                }
+            }
+            long newer = newFiles.values().stream().mapToLong(bytes -> bytes).sum();
+            TreeSet<Long> givenUp = new TreeSet<>();
+            for (Map.Entry<Long, Long> file : needed.descendingMap().entrySet()) {
+                long size = fileBytes.getOrDefault(file.getKey(), 0L);
+                if (file.getValue() < size / 2 || (size < FILE_BYTES && file.getValue() <= newer)) {
+                    givenUp.add(file.getKey());
+                }
+                newer += file.getValue();
+            }
+            return givenUp;
+        }
+
+        private Storage.Outcome append(Predicate<Digest> which) {
+            for (Map.Entry<Digest, Page> page : distinct.entrySet()) {
+                Storage.Outcome outcome = which.test(page.getKey()) ? append(page.getValue()) : Storage.Outcome.WRITTEN;
+                if (outcome != Storage.Outcome.WRITTEN) {
+                    return outcome;
+                }
+            }
+            return Storage.Outcome.WRITTEN;
+        }
+
+        private Storage.Outcome append(Page page) {
+            if (newFiles.isEmpty() || newFiles.lastEntry().getValue() >= FILE_BYTES) {
+                lastFile++;
+                newFiles.put(lastFile, 0L);
+                chain = Chain.START;
+            }
+            Frame frame = chain.next(FrameKind.PIECE, page.bytes());
+            chain = Chain.endingIn(frame);
+            newFiles.merge(lastFile, (long) frame.bytes(), Long::sum);
+            written.put(page.digest(), new Place(lastFile, frame.bytes()));
+            return storage.append(LogFiles.name(LogFiles.PAGES, lastFile), frame.encode(Frame.OPENING));
+        }
+
+        Set<Long> files() {
+            TreeSet<Long> files = new TreeSet<>();
+            written.values().forEach(place -> files.add(place.file()));
+            return files;
+        }
+
+        private Storage.Outcome writeHead() {
+            List<Page> pages = snapshot.state().pages();
+            String file = name(snapshot.sequence());
+            storage.delete(file);
+            SnapshotProto header = SnapshotProto.newBuilder()
+                    .setOwner(owner)
+                    .setCheckpoint(CertificateCodec.encode(snapshot.checkpoint()))
+                    .setSummary(snapshot.state().summary())
+                    .setPages(pages.size())
+                    .addAllFiles(files())
+                    .build();
+            Frame frame = Chain.START.next(FrameKind.SNAPSHOT, header.toByteString());
+            Storage.Outcome outcome = storage.append(file, frame.encode(Frame.OPENING));
+            int each = PIECE_BYTES / Digest.BYTES;
+            for (int from = 0; from < pages.size() && outcome == Storage.Outcome.WRITTEN; from += each) {
+                ByteString digests =
+                        ByteString.copyFrom(pages.subList(from, Math.min(from + each, pages.size())).stream()
+                                .map(page -> page.digest().bytes())
+                                .toList());
+                frame = Chain.endingIn(frame).next(FrameKind.PIECE, digests);
+                outcome = storage.append(file, frame.encode(Frame.OPENING));
+            }
+            return outcome;
+        }
+    }
+
+    /** The newest snapshot that is intact. */
+    Optional<Recovered.Snapshot> readNewest() {
+        Pages found = new Pages();
+        Optional<Recovered.Snapshot> newest = Optional.empty();
+        for (long sequence : sequences().descendingSet()) {
+            List<Frame> head = frames(name(sequence));
+            Optional<SnapshotProto> header = head.stream().findFirst().flatMap(this::header);
+            if (header.isPresent() && newest.isEmpty()) {
+                newest = read(sequence, header.get(), head, found);
+            }
+            if (newest.isPresent() && header.isPresent()) {
+                uses.put(sequence, new TreeSet<>(header.get().getFilesList()));
+            }
+        }
+        return newest;
+    }
+
+    private Optional<Recovered.Snapshot> read(long sequence, SnapshotProto header, List<Frame> head, Pages found) {
+        Optional<Certificate> checkpoint = CertificateCodec.decode(header.getCheckpoint())
+                .filter(certificate -> certificate.sequence() == sequence);
+        header.getFilesList().forEach(found::read);
+        List<Page> pages = new ArrayList<>();
+        LinkedHashMap<Digest, Place> known = new LinkedHashMap<>();
+        for (Frame piece : head.subList(1, head.size())) {
+            for (int at = 0; at + Digest.BYTES <= piece.payload().size(); at += Digest.BYTES) {
+                Digest digest = new Digest(piece.payload().substring(at, at + Digest.BYTES));
+                Page page = found.pages.get(digest);
+                if (page == null) {
+                    return Optional.empty();
+                }
+                pages.add(page);
+                known.put(digest, Objects.requireNonNull(found.places.get(digest)));
+            }
+        }
+        if (checkpoint.isEmpty() || pages.size() != header.getPages()) {
+            return Optional.empty();
+        }
+        places = known;
+        header.getFilesList().forEach(file -> fileBytes.put(file, found.files.getOrDefault(file, 0L)));
+        return Optional.of(new Recovered.Snapshot(checkpoint.get(), new StateImage(header.getSummary(), pages)));
+    }
+
+    /** What is in files of pages, each read once. */
+    private final class Pages {
+        private final LinkedHashMap<Digest, Page> pages = new LinkedHashMap<>();
+        private final LinkedHashMap<Digest, Place> places = new LinkedHashMap<>();
+        private final TreeMap<Long, Long> files = new TreeMap<>();
+
+        void read(long file) {
+            if (files.containsKey(file)) {
+                return;
+            }
+            long bytes = 0;
+            for (Frame frame : frames(LogFiles.name(LogFiles.PAGES, file))) {
+                Page page = Page.of(frame.payload());
+                pages.put(page.digest(), page);
+                places.put(page.digest(), new Place(file, frame.bytes()));
+                bytes += frame.bytes();
+            }
+            files.put(file, bytes);
+        }
+    }
+
+    private Optional<SnapshotProto> header(Frame opening) {
+        if (opening.kind() != FrameKind.SNAPSHOT) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(SnapshotProto.parseFrom(opening.payload()))
+                    .filter(header -> header.getOwner().equals(owner));
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Those of a file that follow on each other, as far as they are intact. */
+    private List<Frame> frames(String file) {
+        ByteString bytes = storage.read(file);
+        List<Frame> frames = new ArrayList<>();
+        int offset = 0;
+        Chain chain = Chain.START;
+        Optional<Frame> next = Frame.at(bytes, offset, Frame.OPENING).filter(chain::fits);
+        while (next.isPresent()) {
+            frames.add(next.get());
+            offset += next.get().bytes();
+            next = Frame.at(bytes, offset, Frame.OPENING).filter(Chain.endingIn(next.get())::fits);
+        }
+        return frames;
+    }
+}

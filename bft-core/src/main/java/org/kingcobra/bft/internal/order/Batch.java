@@ -1,0 +1,96 @@
+package org.kingcobra.bft.internal.order;
+
+import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * Envelopes that are ordered together, as their clients signed them. The digest is one of their digests, so it covers every byte, clients'
+ * signatures included: else whoever relays a batch could swap one and frame its proposer (rule 4). Nobody can hold a batch whose
+ * digest is not its own. Each envelope is digested once, when it arrives.
+ */
+public final class Batch {
+    /** What fills a sequence for which nothing was certified. */
+    public static final Batch EMPTY = of(List.of());
+
+    private final ImmutableList<ByteString> envelopes;
+    private final ImmutableList<Digest> digests;
+    private final Digest digest;
+    private final long bytes;
+
+    private Batch(ImmutableList<ByteString> envelopes, ImmutableList<Digest> digests) {
+        this.envelopes = envelopes;
+        this.digests = digests;
+        this.bytes = envelopes.stream().mapToLong(ByteString::size).sum();
+        Digest.Hasher hasher = Digest.hasher().add(envelopes.size());
+        digests.forEach(hasher::add);
+        this.digest = hasher.digest();
+    }
+
+    public static Batch of(List<ByteString> envelopes) {
+        return new Batch(
+                ImmutableList.copyOf(envelopes),
+                envelopes.stream().map(Digest::of).collect(ImmutableList.toImmutableList()));
+    }
+
+    /** Of envelopes whose digests were worked out already. */
+    static Batch of(List<ByteString> envelopes, List<Digest> digests) {
+        return new Batch(ImmutableList.copyOf(envelopes), ImmutableList.copyOf(digests));
+    }
+
+    /** Those of its envelopes whose positions pass, in order. */
+    public Batch only(IntPredicate position) {
+        int[] kept = IntStream.range(0, envelopes.size()).filter(position).toArray();
+        return kept.length == envelopes.size()
+                ? this
+                : of(
+                        IntStream.of(kept).mapToObj(envelopes::get).toList(),
+                        IntStream.of(kept).mapToObj(digests::get).toList());
+    }
+
+    public List<ByteString> envelopes() {
+        return envelopes;
+    }
+
+    /** Of each envelope. */
+    public List<Digest> digests() {
+        return digests;
+    }
+
+    public boolean isEmpty() {
+        return envelopes.isEmpty();
+    }
+
+    /** All envelopes together. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Whether it keeps within what a group has agreed on; one envelope alone always does. */
+    boolean fits(OrderSettings settings) {
+        return envelopes.size() <= settings.batchEnvelopesMax()
+                && (envelopes.size() <= 1 || bytes <= settings.batchBytesMax());
+    }
+
+    public Digest digest() {
+        return digest;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Batch batch && batch.digest.equals(digest);
+    }
+
+    @Override
+    public int hashCode() {
+        return digest.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "batch " + digest + " of " + envelopes.size();
+    }
+}

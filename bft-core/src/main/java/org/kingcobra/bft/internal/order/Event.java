@@ -1,0 +1,103 @@
+package org.kingcobra.bft.internal.order;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
+
+/** What happens to a replica. */
+public sealed interface Event {
+    void visit(Visitor visitor);
+
+    /** From an authenticated peer. */
+    record Received(int from, Message message) implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.received(this);
+        }
+    }
+
+    /**
+     * A delivered batch was executed.
+     *
+     * @param nextSeats the membership that a command of the batch has ordered
+     * @param waitingOn digests of the batch's envelopes for which there is something left to do: they wait on
+     */
+    record Executed(long sequence, Optional<Roster> nextSeats, List<Digest> waitingOn) implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.executed(this);
+        }
+    }
+
+    /** The state after a sequence at which a checkpoint is due has this digest. That may become known when more was executed. */
+    record Reached(long sequence, Digest state) implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.reached(this);
+        }
+    }
+
+    /**
+     * The state is now that of a checkpoint.
+     *
+     * @param seats the membership that decides what follows, by that state
+     * @param nextSeats the one after it, if that was ordered already
+     */
+    record Restored(Certificate checkpoint, Roster seats, Optional<Roster> nextSeats) implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.restored(this);
+        }
+    }
+
+    /** Nobody of Q replicas has a newer checkpoint to give. */
+    record UpToDate() implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.upToDate(this);
+        }
+    }
+
+    /** The link to a peer was made anew: what was sent over the last one may be lost. */
+    record Linked(int peer) implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.linked(this);
+        }
+    }
+
+    /** Nothing else waits to be handed over for now: a leader proposes what has come, in batches as full as they get. */
+    record Settled() implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.settled(this);
+        }
+    }
+
+    /** The time that {@link OrderingReplica#nextWakeMicros()} named has come. */
+    record Tick() implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.tick(this);
+        }
+    }
+
+    /** One for each event. */
+    interface Visitor {
+        void received(Received event);
+
+        void executed(Executed event);
+
+        void reached(Reached event);
+
+        void restored(Restored event);
+
+        void upToDate(UpToDate event);
+
+        void linked(Linked event);
+
+        void settled(Settled event);
+
+        void tick(Tick event);
+    }
+}

@@ -1,0 +1,53 @@
+package org.kingcobra.bft.internal.order;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Optional;
+import org.kingcobra.bft.internal.wire.EquivocationProto;
+import org.kingcobra.bft.internal.wire.EvidenceProto;
+import org.kingcobra.bft.internal.wire.ForgedEnvelopeProto;
+import org.kingcobra.bft.internal.wire.ProposeProto;
+
+/** Evidence as bytes, to keep and to show to others. Decoding is total: evidence, or nothing. */
+public final class EvidenceCodec {
+    private EvidenceCodec() {}
+
+    public static ByteString encode(Evidence evidence) {
+        EvidenceProto.Builder encoded = EvidenceProto.newBuilder();
+        if (evidence instanceof Evidence.Equivocation equivocation) {
+            encoded.setEquivocation(EquivocationProto.newBuilder()
+                    .setFirst(Parts.encode(equivocation.first()))
+                    .setSecond(Parts.encode(equivocation.second())));
+        } else if (evidence instanceof Evidence.ForgedEnvelope forged) {
+            encoded.setForgedEnvelope(ForgedEnvelopeProto.newBuilder()
+                    .setProposal(ProposeProto.newBuilder()
+                            .setVote(Parts.encode(forged.proposal()))
+                            .setBatch(Parts.encode(forged.batch())))
+                    .setIndex(forged.index()));
+        }
+        return encoded.build().toByteString();
+    }
+
+    public static Optional<Evidence> decode(ByteString bytes) {
+        try {
+            return decode(EvidenceProto.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Evidence> decode(EvidenceProto evidence) {
+        return switch (evidence.getEvidenceCase()) {
+            case EQUIVOCATION ->
+                Optional.of(new Evidence.Equivocation(
+                        Parts.vote(evidence.getEquivocation().getFirst()),
+                        Parts.vote(evidence.getEquivocation().getSecond())));
+            case FORGED_ENVELOPE ->
+                Optional.of(new Evidence.ForgedEnvelope(
+                        Parts.vote(evidence.getForgedEnvelope().getProposal().getVote()),
+                        Parts.batch(evidence.getForgedEnvelope().getProposal().getBatch()),
+                        evidence.getForgedEnvelope().getIndex()));
+            case EVIDENCE_NOT_SET -> Optional.empty();
+        };
+    }
+}

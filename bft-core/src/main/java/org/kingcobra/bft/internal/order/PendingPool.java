@@ -1,0 +1,339 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.kingcobra.bft.model.Invariants.check;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * Envelopes that wait for their order. Every second batch is of the oldest, so that nothing waits for ever; the others are of the first that
+ * each client has here, then of the second, so that nobody waits for all that another one wants. Where it is full, whoever has most in
+ * it makes room for who has less. What does not fit is dropped: its client sends it again.
+ */
+final class PendingPool {
+    /** @param via the replica that an envelope came to from its client */
+    record Origin(ClientId client, int via) {}
+
+    /** @param ahead how many envelopes of the same client waited when it came, or {@link #WAITS_ON} */
+    private record Turn(long ahead, long arrival) implements Comparable<Turn> {
+        private static final Comparator<Turn> ORDER =
+                Comparator.comparingLong(Turn::ahead).thenComparingLong(Turn::arrival);
+
+        @Override
+        public int compareTo(Turn other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    private static final class Pending {
+        final ByteString envelope;
+        final Digest digest;
+        Turn turn;
+        Origin origin;
+        boolean proposed;
+        /** Of those that this replica waits for. */
+        long place = -1;
+
+        long sinceMicros;
+
+        Pending(Origin origin, ByteString envelope, Digest digest, Turn turn) {
+            this.origin = origin;
+            this.envelope = envelope;
+            this.digest = digest;
+            this.turn = turn;
+        }
+    }
+
+    /** Stands before all that were not proposed yet. */
+    private static final long WAITS_ON = -1;
+
+    /** What may wait altogether, in bytes of envelopes. */
+    static final long BYTES_MAX = 256L << 20;
+
+    private final OrderSettings settings;
+    private final int me;
+    private final TreeMap<Digest, Pending> pending = new TreeMap<>();
+    private final TreeMap<Long, Pending> byArrival = new TreeMap<>();
+    private final TreeMap<Turn, Pending> byTurn = new TreeMap<>();
+    /**
+     * Those that their clients have brought themselves, in that order. This replica sees to it that they are ordered: a client goes to
+     * all replicas, and whoever forwards something to them instead may want to have the leader blamed for it.
+     */
+    private final TreeMap<Long, Pending> awaited = new TreeMap<>();
+
+    private final Shares shares = new Shares();
+    /** Of those awaited. */
+    private final Shares awaitedShares = new Shares();
+
+    private final Backlog backlog;
+    private final int others;
+    private long awaitedWeights;
+    private long weights;
+    private long arrivals;
+    /** Whether the next batch is of those whose turn it is, and not of the oldest. */
+    private boolean takesTurns;
+
+    /** Of those awaited, whatever has a place before this was forwarded in this regency. */
+    private long notForwarded;
+
+    PendingPool(OrderSettings settings, int me, int replicas) {
+        this.settings = settings;
+        this.me = me;
+        this.backlog = new Backlog(settings, unit());
+        this.others = Math.max(1, replicas - 1);
+    }
+
+    /** Whether one more envelope that a client brings would be ordered in good time; whoever has most pending makes room for who has less. */
+    boolean isInTime(ClientId client, ByteString envelope) {
+        return makesRoom(client, weight(envelope), backlog.bytesMax());
+    }
+
+    /** Whether it is pending now. */
+    boolean add(Origin origin, ByteString envelope, Digest digest, long nowMicros) {
+        long weight = weight(envelope);
+        if (!pending.containsKey(digest) && makesRoom(origin.client(), weight, BYTES_MAX)) {
+            Pending news = new Pending(
+                    origin,
+                    envelope,
+                    digest,
+                    new Turn(shares.of(origin.client()).size(), arrivals++));
+            pending.put(digest, news);
+            byArrival.put(news.turn.arrival(), news);
+            byTurn.put(news.turn, news);
+            shares.add(origin.client(), news.turn.arrival(), new Shares.Part(digest, weight));
+            weights += weight;
+        }
+        Optional.ofNullable(pending.get(digest))
+                .filter(waiting -> origin.via() == me && waiting.place < 0 && mayAwait(origin.client(), weight))
+                .ifPresent(waiting -> await(waiting, origin, nowMicros));
+        return pending.containsKey(digest);
+    }
+
+    /**
+     * The leader may not have what is awaited here, and nobody is to be late with more than it can order in time. What is pending and not
+     * awaited is ordered like the rest, and awaited when its client sends it again.
+     */
+    private boolean mayAwait(ClientId client, long weight) {
+        long max = backlog.bytesMaxOfOne(others);
+        Optional<Digest> newest = Optional.empty();
+        do {
+            newest.map(pending::get).ifPresent(this::awaitNoMore);
+            newest = awaitedWeights + weight <= max ? Optional.empty() : awaitedShares.toMakeRoomFor(client, weight);
+        } while (newest.isPresent());
+        return awaited.isEmpty() || awaitedWeights + weight <= max;
+    }
+
+    private void await(Pending brought, Origin origin, long nowMicros) {
+        brought.origin = origin;
+        brought.place = arrivals++;
+        brought.sinceMicros = nowMicros;
+        awaited.put(brought.place, brought);
+        long weight = weight(brought.envelope);
+        awaitedShares.add(origin.client(), brought.place, new Shares.Part(brought.digest, weight));
+        awaitedWeights += weight;
+    }
+
+    private void awaitNoMore(Pending brought) {
+        if (awaited.remove(brought.place) != null) {
+            awaitedShares.remove(brought.origin.client(), brought.place);
+            awaitedWeights -= weight(brought.envelope);
+            brought.place = -1;
+        }
+    }
+
+    /** Who has signed it, if it waits already. */
+    Optional<ClientId> clientOf(Digest envelope) {
+        return Optional.ofNullable(pending.get(envelope)).map(waiting -> waiting.origin.client());
+    }
+
+    /** Its bytes, and for small ones as much as leaves room for so many as may wait: who sends large ones has fewer places. */
+    private long weight(ByteString envelope) {
+        return Math.max(envelope.size(), unit());
+    }
+
+    private long unit() {
+        return BYTES_MAX / settings.pendingEnvelopesMax();
+    }
+
+    private boolean hasRoom(long weight, long bytesMax) {
+        boolean isWithin = pending.isEmpty() || weights + weight <= bytesMax;
+        return pending.size() < settings.pendingEnvelopesMax() && isWithin;
+    }
+
+    private boolean makesRoom(ClientId client, long weight, long bytesMax) {
+        boolean isPossible = true;
+        while (isPossible && !hasRoom(weight, bytesMax)) {
+            Optional<Digest> newest = shares.toMakeRoomFor(client, weight);
+            newest.ifPresent(this::remove);
+            isPossible = newest.isPresent();
+        }
+        return isPossible;
+    }
+
+    /** How many wait that came from there. */
+    long count(Origin origin) {
+        return shares.of(origin.client()).stream()
+                .filter(part -> Optional.ofNullable(pending.get(part.envelope()))
+                        .filter(waiting -> waiting.origin.equals(origin))
+                        .isPresent())
+                .count();
+    }
+
+    private void remove(Digest envelope) {
+        Optional.ofNullable(pending.remove(envelope)).ifPresent(this::left);
+    }
+
+    private void left(Pending gone) {
+        weights -= weight(gone.envelope);
+        byArrival.remove(gone.turn.arrival());
+        byTurn.remove(gone.turn);
+        awaitNoMore(gone);
+        shares.remove(gone.origin.client(), gone.turn.arrival());
+    }
+
+    int size() {
+        return pending.size();
+    }
+
+    /** Since when the oldest waits that a client has brought here. */
+    OptionalLong oldestMicros() {
+        return sinceMicros(awaited.firstEntry());
+    }
+
+    private static OptionalLong sinceMicros(Map.@Nullable Entry<Long, Pending> waiting) {
+        return waiting == null ? OptionalLong.empty() : OptionalLong.of(waiting.getValue().sinceMicros);
+    }
+
+    /** The next batch, of what was not taken before and may be proposed together; empty if there is nothing. */
+    Batch take(Validation validation) {
+        Batch candidates;
+        Batch taken;
+        boolean isRoomMade;
+        do {
+            candidates = candidates(takesTurns ? byTurn.values() : byArrival.values());
+            taken = candidates.isEmpty() ? candidates : validation.proposable(candidates);
+            isRoomMade =
+                    taken.envelopes().size() < candidates.envelopes().size() && forgetSpent(candidates, validation);
+        } while (taken.isEmpty() && isRoomMade);
+        takesTurns ^= !taken.isEmpty();
+        for (Digest envelope : taken.digests()) {
+            Optional<Pending> next = Optional.ofNullable(pending.get(envelope));
+            check(next.isPresent(), "an envelope is proposable that does not wait");
+            next.orElseThrow().proposed = true;
+        }
+        return taken;
+    }
+
+    private Batch candidates(Collection<Pending> inOrder) {
+        List<ByteString> candidates = new ArrayList<>();
+        List<Digest> digests = new ArrayList<>();
+        long bytes = 0;
+        for (Pending next : inOrder) {
+            if (!next.proposed) {
+                bytes += next.envelope.size();
+                boolean isFull = candidates.size() == settings.batchEnvelopesMax()
+                        || (bytes > settings.batchBytesMax() && !candidates.isEmpty());
+                if (isFull) {
+                    break;
+                }
+                candidates.add(next.envelope);
+                digests.add(next.digest);
+            }
+        }
+        return candidates.isEmpty() ? Batch.EMPTY : Batch.of(candidates, digests);
+    }
+
+    /** Since when the oldest waits of which the leader has not been told in this regency. */
+    OptionalLong oldestNotForwardedMicros() {
+        return sinceMicros(awaited.ceilingEntry(notForwarded));
+    }
+
+    /** Those that wait for so long and were not forwarded in this regency; each is named once. */
+    List<ByteString> toForward(LongPredicate waitingSince) {
+        List<ByteString> late = new ArrayList<>();
+        for (Pending next : awaited.tailMap(notForwarded).values()) {
+            if (!waitingSince.test(next.sinceMicros)) {
+                break; // nor do those that came later
+            }
+            late.add(next.envelope);
+            notForwarded = next.place + 1;
+        }
+        return late;
+    }
+
+    /** A new regency: what was proposed in the last one may be proposed again, and its leader may lack everything. */
+    void startOver() {
+        notForwarded = 0;
+        pending.values().forEach(next -> next.proposed = false);
+    }
+
+    /** A batch was executed: that is how fast the group is. */
+    void ordered(Batch executed, long nowMicros) {
+        long bytes = executed.envelopes().stream().mapToLong(this::weight).sum();
+        backlog.ordered(bytes, nowMicros - oldestMicros().orElse(nowMicros), nowMicros);
+    }
+
+    /**
+     * Forgets what was executed, and whatever else there is nothing left to do for. What waits on keeps its place and its time: the
+     * leader's next batch begins with it, and whoever has it ordered where there is no room for it is late all the same.
+     */
+    void remove(Batch executed, List<Digest> waitingOn, Validation validation) {
+        for (Digest digest : executed.digests()) {
+            if (waitingOn.contains(digest)) {
+                Optional.ofNullable(pending.get(digest)).ifPresent(this::waitsOn);
+            } else {
+                remove(digest);
+            }
+        }
+        forgetSpent(validation);
+    }
+
+    /** It has the next turn: with new ones before it each time it might never find room. */
+    private void waitsOn(Pending proposedInVain) {
+        proposedInVain.proposed = false;
+        byTurn.remove(proposedInVain.turn);
+        proposedInVain.turn = new Turn(WAITS_ON, proposedInVain.turn.arrival());
+        byTurn.put(proposedInVain.turn, proposedInVain);
+    }
+
+    /**
+     * Forgets that for which nothing is left to do, as far as it is the oldest or would have the leader blamed for it. To look at all each
+     * time would take as long as who fills the pool wants; the rest is found when it would be proposed.
+     */
+    void forgetSpent(Validation validation) {
+        forgetSpent(byArrival, validation);
+        forgetSpent(awaited, validation);
+    }
+
+    private void forgetSpent(NavigableMap<Long, Pending> waiting, Validation validation) {
+        while (!waiting.isEmpty() && isSpent(waiting.firstEntry().getValue(), validation)) {
+            remove(waiting.firstEntry().getValue().digest);
+        }
+    }
+
+    private static boolean isSpent(Pending waiting, Validation validation) {
+        return validation.isSpent(waiting.envelope, waiting.digest);
+    }
+
+    private boolean forgetSpent(Batch envelopes, Validation validation) {
+        int before = pending.size();
+        for (Digest envelope : envelopes.digests()) {
+            Optional.ofNullable(pending.get(envelope))
+                    .filter(waiting -> isSpent(waiting, validation))
+                    .ifPresent(waiting -> remove(waiting.digest));
+        }
+        return pending.size() < before;
+    }
+}

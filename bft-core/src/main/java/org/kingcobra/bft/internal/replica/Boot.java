@@ -1,0 +1,127 @@
+package org.kingcobra.bft.internal.replica;
+
+import java.util.Optional;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.log.Cut;
+import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.log.LogSettings;
+import org.kingcobra.bft.internal.log.LoggedIncarnation;
+import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.ReplicaLog;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.log.WriteBarrier;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/**
+ * With what a replica starts: what its storage holds, judged (rule 10).
+ *
+ * @param donation the state of the checkpoint that it starts at, for others
+ */
+public record Boot(
+        Incarnation life,
+        ReplicaHost host,
+        Optional<ReplicaLog> log,
+        WriteBarrier barrier,
+        Optional<Snapshot> donation) {
+
+    /**
+     * Reads the storage; none where its disk has no room for the first record, to be tried again.
+     *
+     * @param nonce of the life that begins if earlier votes may have been forgotten
+     */
+    public static Optional<Boot> from(
+            Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Digest nonce) {
+        ReplicaLog.Opened opened = ReplicaLog.open(storage, settings);
+        return switch (FirstBoot.start(storage, opened, durability)) {
+            case REFUSED -> Optional.empty();
+            case FIRST_LIFE -> Optional.of(begin(opened.log(), durability, parts, Digest.ZERO));
+            case CONTINUED -> {
+                Optional<Boot> whole = goOn(opened, durability, parts);
+                yield whole.isPresent() ? whole : forget(opened.log(), durability, parts, nonce);
+            }
+            case AMNESIAC -> forget(opened.log(), durability, parts, nonce);
+        };
+    }
+
+    /** Whether it begins a life because an earlier one may have sent votes that it does not know. */
+    public boolean isAmnesiac() {
+        return !life.nonce().equals(Digest.ZERO) && life.records().isEmpty() && donation.isEmpty();
+    }
+
+    /** The highest sequence that it has executed or voted for, as far as its storage knows. */
+    public long highestSequence() {
+        long highest = host.sequence();
+        for (LogRecord entry : life.records()) {
+            boolean isVote = entry instanceof LogRecord.Wrote;
+            highest = isVote
+                    ? Math.max(highest, ((LogRecord.Wrote) entry).write().slot().sequence())
+                    : highest;
+        }
+        return highest;
+    }
+
+    private static Optional<Boot> forget(ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce) {
+        boolean isWritten =
+                durability == Durability.MEMORY || log.beginLife(nonce.bytes(), durability) == Storage.Outcome.WRITTEN;
+        return isWritten ? Optional.of(begin(log, durability, parts, nonce)) : Optional.empty();
+    }
+
+    private static Boot begin(ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce) {
+        return new Boot(
+                Incarnation.amnesiac(parts.replica().membership().size().n(), nonce),
+                parts.newHost().get(),
+                durability == Durability.MEMORY ? Optional.empty() : Optional.of(log),
+                new WriteBarrier(log, durability),
+                Optional.empty());
+    }
+
+    /** None where the state is lost that the log has been cut for: what was voted behind an older one cannot be told. */
+    private static Optional<Boot> goOn(ReplicaLog.Opened opened, Durability durability, ReplicaConfig parts) {
+        Recovered recovered = opened.recovered();
+        Digest nonce = recovered
+                .life()
+                .map(LoggedIncarnation::nonce)
+                .filter(life -> !life.equals(FirstBoot.FIRST_LIFE))
+                .map(Digest::new)
+                .orElse(Digest.ZERO);
+        WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
+        ReplicaHost host = parts.newHost().get();
+        Optional<Snapshot> donation = recovered.snapshot().flatMap(snapshot -> restore(snapshot, host, parts));
+        Cut cut = recovered.cut();
+        boolean isCovered =
+                donation.isPresent() ? cut.isCoveredBy(donation.get().checkpoint()) : cut.equals(Cut.NONE);
+        if (!isCovered) {
+            return Optional.empty();
+        }
+        ReplicaHost started = donation.isPresent() ? host : parts.newHost().get();
+        Incarnation life = new Incarnation(
+                nonce,
+                Rosters.current(started),
+                Rosters.next(started),
+                donation.map(Snapshot::checkpoint),
+                recovered.records());
+        return Optional.of(new Boot(life, started, Optional.of(opened.log()), barrier, donation));
+    }
+
+    /** The state of a snapshot that is what a quorum has signed. */
+    private static Optional<Snapshot> restore(Recovered.Snapshot snapshot, ReplicaHost host, ReplicaConfig parts) {
+        try {
+            host.restore(snapshot.state());
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
+        Certificate checkpoint = snapshot.checkpoint();
+        boolean isProven = checkpoint.isValid(
+                parts.replica().membership().numbered(checkpoint.slot().membership()), SignedKind.CHECKPOINT);
+        return isProven
+                ? CheckpointStates.ofRestored(host, checkpoint, parts.transfer().chunkBytes())
+                : Optional.empty();
+    }
+}

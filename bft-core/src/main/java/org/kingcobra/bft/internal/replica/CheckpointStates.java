@@ -1,0 +1,115 @@
+package org.kingcobra.bft.internal.replica;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.FrozenState;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+
+/** The states that this replica has come to at checkpoints and that are not known to be stable yet. */
+final class CheckpointStates {
+    /** For each page that is digested at a time, so many bytes of a chunk: 64 pages of the usual size, some 3 ms. */
+    private static final int CHUNK_BYTES_A_PAGE = 1024;
+
+    /** What is to be signed of a state. */
+    record Reached(long sequence, Digest digest, StateImage state, List<Page> index) {}
+
+    /** The first is being digested. */
+    private final TreeMap<Long, FrozenState> frozen = new TreeMap<>();
+
+    private final TreeMap<Long, Reached> reached = new TreeMap<>();
+    private final int chunkBytes;
+
+    CheckpointStates(int chunkBytes) {
+        this.chunkBytes = chunkBytes;
+    }
+
+    /** How many there are. */
+    int size() {
+        return frozen.size() + reached.size();
+    }
+
+    /** What the pages of these states and others take beside the state that the host is in, each once. */
+    long copiedBytes(Stream<Page> others) {
+        TreeMap<Digest, Long> copies = new TreeMap<>();
+        Stream.concat(others, reached.values().stream().flatMap(known -> known.state().pages().stream()))
+                .filter(page -> page.copiedBytes() > 0)
+                .forEach(page -> copies.put(page.digest(), page.copiedBytes()));
+        return copies.values().stream().mapToLong(bytes -> bytes).sum();
+    }
+
+    /** The host is at a checkpoint. Its state goes on, and this one is digested meanwhile. */
+    void freeze(ReplicaHost host) {
+        frozen.put(host.sequence(), host.checkpoint());
+    }
+
+    /** Whether a state is still to be digested. */
+    boolean isBusy() {
+        return !frozen.isEmpty();
+    }
+
+    /** Goes on digesting for a moment, longer where the next state waits already; gives a state of which all is digested now. */
+    Optional<Reached> digestSome() {
+        int pages = Math.max(1, chunkBytes / CHUNK_BYTES_A_PAGE) * frozen.size() * frozen.size();
+        return isBusy() && frozen.firstEntry().getValue().digest(pages) ? Optional.of(finish()) : Optional.empty();
+    }
+
+    private Reached finish() {
+        Map.Entry<Long, FrozenState> first = Objects.requireNonNull(frozen.pollFirstEntry());
+        StateImage state = first.getValue().image();
+        List<Page> index = Snapshot.index(state.pages(), chunkBytes);
+        Digest digest = Snapshot.manifest(state, index).digest();
+        Reached now = new Reached(first.getKey(), digest, state, index);
+        reached.put(now.sequence(), now);
+        return now;
+    }
+
+    /** A checkpoint is stable: its state can be given to others, those before are not needed any more. */
+    Optional<Snapshot> stable(Certificate checkpoint) {
+        Optional<Reached> state = Optional.ofNullable(reached.get(checkpoint.sequence()));
+        reached.headMap(checkpoint.sequence(), true).clear();
+        return state.filter(known -> known.digest().equals(checkpoint.digest()))
+                .map(known -> new Snapshot(checkpoint, known.state(), known.index()));
+    }
+
+    /** What was come to before the state was replaced is of no account. */
+    void restored(Snapshot state) {
+        frozen.clear();
+        reached.clear();
+        Digest digest = state.checkpoint().digest();
+        reached.put(state.sequence(), new Reached(state.sequence(), digest, state.state(), state.index()));
+    }
+
+    /** The state that a host was restored to, for others, if it is what the certificate says. */
+    static Optional<Snapshot> ofRestored(ReplicaHost host, Certificate checkpoint, int chunkBytes) {
+        CheckpointStates only = new CheckpointStates(chunkBytes);
+        only.freeze(host);
+        only.finish();
+        return only.stable(checkpoint);
+    }
+
+    /** What a log keeps of a state. */
+    static Recovered.Snapshot snapshot(Snapshot state) {
+        return new Recovered.Snapshot(state.checkpoint(), state.state());
+    }
+
+    /** A host with a state that a quorum has signed. */
+    static ReplicaHost restored(Snapshot state, ReplicaHost fresh) {
+        try {
+            fresh.restore(state.state());
+            return fresh;
+        } catch (MalformedStateException e) {
+            throw new IllegalStateException("a quorum signed a state that cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

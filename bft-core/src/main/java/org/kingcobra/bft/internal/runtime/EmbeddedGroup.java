@@ -1,0 +1,318 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.EngineGuarantees;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.ReplicaStatus;
+import org.kingcobra.bft.ReplicaStop;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.runtime.HeapShares.PayloadLimit;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.StateImage;
+
+/** A whole group in one JVM: replicas on an engine, their clocks, and the clients' worker threads. */
+final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
+    private static final long TIMER_MILLIS = 50;
+
+    private final Genesis genesis;
+    private final List<? extends EmbeddedReplica> replicas;
+    private final OrderingEngine engine;
+    private final ClientOptions clientOptions;
+    private final HeapShares heap;
+    private final Room room;
+    private final ReplicaClocks clocks;
+    private final Workers workers = new Workers();
+    private final Stops stops;
+    private final Map<ClientId, GroupClient> clients = new ConcurrentHashMap<>();
+    private final Map<ClientId, Long> nextNumbers = new ConcurrentHashMap<>();
+    /** Of clients that this process does not know. */
+    private final long firstNumber;
+
+    private final Set<ReplySink> subscriptions = ConcurrentHashMap.newKeySet();
+    private final PayloadLimit payloadLimit;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean closed;
+
+    EmbeddedGroup(
+            Genesis genesis, List<? extends EmbeddedReplica> replicas, OrderingEngine engine, GroupOptions options) {
+        this.genesis = genesis;
+        this.replicas = replicas;
+        this.engine = engine;
+        this.clientOptions = options.client();
+        this.heap = HeapShares.ofThisMachine(replicas.size());
+        this.room = new Room(heap.operations());
+        this.stops = new Stops(replicas.size(), engine.guarantees().crashes(), workers.listeners());
+        this.payloadLimit = heap.payload(
+                Math.min(Limits.ENVELOPE_BYTES_MAX, options.settings().envelopeBytesMax()));
+        this.firstNumber = Limits.operationAfterRestart(executed());
+        clocks = new ReplicaClocks(this, replicas, options);
+        workers.every(this::onTimer, TIMER_MILLIS);
+        workers.every(
+                () -> clocks.onTimer(System.nanoTime()), TIMER_MILLIS); // may block: the program reads its clock there
+    }
+
+    private void onTimer() {
+        long now = System.nanoTime();
+        clients.values().forEach(client -> Workers.guarded(() -> client.onTimer(now)));
+        noticeStops();
+    }
+
+    /** Tells who listens of replicas that run no more, and all clients when the group does not. */
+    private void noticeStops() {
+        for (int replica = 0; replica < replicas.size() && !closed; replica++) {
+            String reason = replicas.get(replica).stopReason();
+            if (!reason.isEmpty() && stops.add(replica, reason) && stops.isGroupStopped()) {
+                clients.values().forEach(client -> client.endSoon(stops::reason));
+            }
+        }
+    }
+
+    @Override
+    public void onStop(Consumer<ReplicaStop> listener) {
+        stops.listen(listener);
+    }
+
+    @Override
+    public Genesis genesis() {
+        return genesis;
+    }
+
+    @Override
+    public EngineGuarantees guarantees() {
+        return engine.guarantees();
+    }
+
+    @Override
+    public Client client(Identity identity) {
+        checkArgument(
+                genesis.replicas().indexOf(identity.id()) < 0, "expected an identity that is no replica of the group");
+        return attach(identity, clientOptions, room);
+    }
+
+    /** A further client of an identity counts on where the last one stopped: under a used number nothing would execute. */
+    GroupClient attach(Identity identity, ClientOptions options, Room operationRoom) {
+        synchronized (clients) {
+            if (closed) {
+                throw new GroupClosedException();
+            }
+            checkArgument(
+                    !clients.containsKey(identity.id()),
+                    "%s has a client already: operations are counted by the client",
+                    identity.id());
+            long next = nextNumbers.getOrDefault(identity.id(), firstNumber);
+            GroupClient client = new GroupClient(this, options, identity, operationRoom, next);
+            clients.put(identity.id(), client);
+            replicas.forEach(replica -> replica.replies.attach(identity.id(), client::receive));
+            if (stops.isGroupStopped()) {
+                client.endSoon(stops::reason);
+            }
+            return client;
+        }
+    }
+
+    @Override
+    public void detach(GroupClient client) {
+        synchronized (clients) {
+            long fresh = freshOperation();
+            nextNumbers.values().removeIf(number -> number <= fresh); // whoever comes back goes on from there
+            nextNumbers.put(client.id(), client.nextNumber());
+            replicas.forEach(replica -> replica.replies.detach(client.id()));
+            clients.remove(client.id());
+        }
+    }
+
+    @Override
+    public ReplicaStatus status(int replica) {
+        return replicas.get(replica).status();
+    }
+
+    @Override
+    public <S extends Service, R> R look(int replica, Class<S> type, Function<S, R> view) {
+        return replicas.get(replica).look(host -> view.apply(host.service(type)));
+    }
+
+    @Override
+    public StateImage snapshot(int replica) {
+        return replicas.get(replica).look(host -> host.snapshot().copy());
+    }
+
+    @Override
+    public void tellTime() {
+        if (stops.isGroupStopped()) {
+            throw stops.reason();
+        }
+        try {
+            for (CompletableFuture<Reply> told : clocks.tellNow()) {
+                Awaited.await(told);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted while the group was to agree on a time");
+        }
+    }
+
+    /** The first readings; whether or not the thread is interrupted. */
+    void agreeOnTime() {
+        clocks.tellNow().forEach(CompletableFuture::join);
+    }
+
+    /** Lets one replica tell any time at all, for tests. */
+    CompletableFuture<Reply> tellTime(int replica, long epochMicros) {
+        return clocks.tell(replica, epochMicros);
+    }
+
+    /** Hears what replicas answer to an identity without a client, for tests. */
+    void listen(ClientId client, ReplySink sink) {
+        replicas.forEach(replica -> replica.replies.attach(client, sink));
+    }
+
+    /** Hands any bytes to one replica alone, for tests. */
+    void submitRaw(int replica, ByteString envelope) {
+        engine.submit(replica, envelope);
+    }
+
+    @Override
+    public void crash(int replica) {
+        replicas.get(replica).stop("the program has crashed it");
+        engine.crash(replica);
+        noticeStops();
+    }
+
+    @Override
+    public void restart(int replica) {
+        synchronized (clients) {
+            if (closed) {
+                throw new GroupClosedException();
+            }
+            replicas.get(replica).restart();
+            replicas.stream().filter(other -> other.seat != replica).forEach(other -> other.linked(replica));
+            stops.remove(replica);
+        }
+    }
+
+    @Override
+    public void submitToAll(ByteString envelope) {
+        engine.submit(envelope);
+    }
+
+    @Override
+    public PayloadLimit payloadLimit() {
+        return payloadLimit;
+    }
+
+    @Override
+    public long freshOperation() {
+        return Limits.freshOperation(executed());
+    }
+
+    private long executed() {
+        long executed = 0;
+        for (EmbeddedReplica replica : replicas) {
+            executed = Math.max(executed, replica.executed());
+        }
+        return executed;
+    }
+
+    @Override
+    public Decoded<Verified> verify(SignedReply reply) {
+        return SignedReplies.verifyAnswer(reply, genesis, Ed25519.fastest());
+    }
+
+    @Override
+    public Executor workers() {
+        return workers;
+    }
+
+    @Override
+    public Executor callbacks() {
+        return workers.callbacks();
+    }
+
+    @Override
+    public Executor listeners() {
+        return workers.listeners();
+    }
+
+    @Override
+    public long pastBytesMax() {
+        return heap.past(clients.size());
+    }
+
+    @Override
+    public long eventBytesMax() {
+        return heap.events(subscriptions.size());
+    }
+
+    @Override
+    public List<ReplicaFault> reported() {
+        Map<String, ReplicaFault> first = new TreeMap<>(); // several replicas may have met the same
+        for (EmbeddedReplica replica : replicas) {
+            replica.reported().forEach(fault -> first.putIfAbsent(fault.replica() + " " + fault.kind(), fault));
+        }
+        return List.copyOf(first.values());
+    }
+
+    @Override
+    public void later(Runnable task, long delayNanos) {
+        workers.later(task, delayNanos);
+    }
+
+    @Override
+    public void subscribe(String topic, ReplySink sink) {
+        subscriptions.add(sink);
+        replicas.forEach(replica -> replica.replies.subscribe(topic, sink));
+    }
+
+    @Override
+    public void unsubscribe(String topic, ReplySink sink) {
+        subscriptions.remove(sink);
+        replicas.forEach(replica -> replica.replies.unsubscribe(topic, sink));
+    }
+
+    @Override
+    public void close() {
+        boolean isSecond;
+        synchronized (clients) {
+            isSecond = closed;
+            closed = true;
+        }
+        if (!isSecond) {
+            List.copyOf(clients.values()).forEach(GroupClient::close);
+            engine.close();
+            replicas.forEach(replica -> replica.stop("the group was closed"));
+            workers.close();
+            ended.countDown();
+        } else if (!workers.isCalling()) { // a callback would wait for its own end
+            Uninterruptibles.awaitUninterruptibly(ended);
+        }
+    }
+}

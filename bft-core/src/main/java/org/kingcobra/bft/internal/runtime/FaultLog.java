@@ -1,0 +1,100 @@
+package org.kingcobra.bft.internal.runtime;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.protobuf.ByteString;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaFault.Kind;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The faults that a client has met; the first ones of each kind and replica, since one is enough to act on. */
+final class FaultLog {
+    private static final Logger LOG = LoggerFactory.getLogger(FaultLog.class);
+    static final int FAULTS_OF_A_KIND_MAX = 100;
+
+    private final ClientId client;
+    private final GroupAccess group;
+    private final ListMultimap<Slot, ReplicaFault> faults = MultimapBuilder.treeKeys(
+                    Comparator.comparing(Slot::replica).thenComparing(Slot::kind))
+            .arrayListValues()
+            .build();
+    private long bytes;
+    private final AtomicLong unsigned = new AtomicLong();
+
+    FaultLog(ClientId client, GroupAccess group) {
+        this.client = client;
+        this.group = group;
+    }
+
+    private record Slot(int replica, Kind kind) {}
+
+    synchronized void add(ReplicaFault fault) {
+        long size = fault.evidence().size();
+        for (ByteString other : fault.contradictedBy()) {
+            size += other.size();
+        }
+        int known = count(fault.replica(), fault.kind());
+        if (known == 0 || (known < FAULTS_OF_A_KIND_MAX && bytes + size <= group.pastBytesMax())) {
+            faults.put(new Slot(fault.replica(), fault.kind()), fault);
+            bytes += size;
+        }
+    }
+
+    private synchronized int count(int replica, Kind kind) {
+        return faults.get(new Slot(replica, kind)).size();
+    }
+
+    synchronized List<ReplicaFault> list() {
+        return List.copyOf(faults.values());
+    }
+
+    /** Blames a replica for an answer that it should not have sent, if it has signed it. */
+    void judge(int replica, SignedReply reply) {
+        if (count(replica, Kind.SIGNED_NONSENSE) + count(replica, Kind.ANSWERED_SOMETHING_ELSE)
+                >= FAULTS_OF_A_KIND_MAX) {
+            return; // what it goes on to send costs no signature check
+        }
+        boolean isNonsense = SignedReplies.signerOfNonsense(reply, group.genesis(), Ed25519.fastest())
+                .filter(signer -> signer == replica)
+                .isPresent();
+        boolean isSigned = isNonsense
+                || verify(reply)
+                        .toOptional()
+                        .filter(signed -> signed.replica() == replica)
+                        .isPresent();
+        if (isSigned) {
+            Kind kind = isNonsense ? Kind.SIGNED_NONSENSE : Kind.ANSWERED_SOMETHING_ELSE;
+            add(new ReplicaFault(kind, replica, reply.toByteString()));
+        }
+    }
+
+    /** Checks an answer against the replicas' keys. Nobody can be blamed for one that fails: anybody could have made it. */
+    Decoded<Verified> verify(SignedReply reply) {
+        Decoded<Verified> checked = group.verify(reply);
+        if (checked instanceof Decoded.Invalid<Verified> invalid && unsigned.incrementAndGet() == 1) {
+            LOG.warn("{} drops answers that no replica has signed; of the first: {}", client, invalid.reason());
+        }
+        return checked;
+    }
+
+    /** How many answers were dropped since no replica has signed them. */
+    long unsigned() {
+        return unsigned.get();
+    }
+
+    void close() {
+        if (unsigned() > 1) {
+            LOG.warn("{} has dropped {} answers that no replica has signed", client, unsigned());
+        }
+    }
+}

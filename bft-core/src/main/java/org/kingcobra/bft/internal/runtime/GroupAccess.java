@@ -1,0 +1,53 @@
+package org.kingcobra.bft.internal.runtime;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Genesis;
+
+/** What a client needs of its group. */
+interface GroupAccess {
+    Genesis genesis();
+
+    /** Hands an envelope to every replica; does not wait. */
+    void submitToAll(ByteString envelope);
+
+    /** The largest payload that an envelope of this group can carry. */
+    HeapShares.PayloadLimit payloadLimit();
+
+    /** The number with which a client goes on that has nothing on its way, also one that the group has forgotten. */
+    long freshOperation();
+
+    /** Checks a reply against the replicas' keys. */
+    Decoded<Verified> verify(SignedReply reply);
+
+    /** Where clients work off what they hear. */
+    Executor workers();
+
+    /** Where clients complete futures, whose callbacks may block. */
+    Executor callbacks();
+
+    /** Where clients call listeners, which may block. */
+    Executor listeners();
+
+    /** What one client may keep of envelopes that were answered or given up. */
+    long pastBytesMax();
+
+    /** What one subscription may keep of events that wait for a listener, and as much of those that wait for copies. */
+    long eventBytesMax();
+
+    void later(Runnable task, long delayNanos);
+
+    void subscribe(String topic, ReplySink sink);
+
+    void unsubscribe(String topic, ReplySink sink);
+
+    void detach(GroupClient client);
+
+    /** What replicas have proved of each other. */
+    List<ReplicaFault> reported();
+}

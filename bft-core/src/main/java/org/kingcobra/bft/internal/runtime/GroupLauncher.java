@@ -1,0 +1,164 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.EngineSettings;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.engine.EngineProvider;
+import org.kingcobra.bft.internal.engine.EngineStartException;
+import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.runtime.EmbeddedReplica.Member;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Identity;
+
+/** Starts groups for {@link Replicas}. */
+public final class GroupLauncher implements Replicas.Launcher {
+    @Override
+    public ReplicaGroup embedded(int n, GroupOptions options, Mount... mounts) {
+        GroupSize size = new GroupSize(n);
+        List<Identity> identities = identities(size, options);
+        Genesis genesis = new Genesis(
+                options.nonce().orElseGet(Identities::nonce),
+                identities.stream().map(Identity::id).toList());
+        String engine = options.engine().orElse(SmartEngine.NAME);
+        EmbeddedGroup group;
+        if (!engine.equals(SmartEngine.NAME)) {
+            checkArgument(options.folder().isEmpty(), "expected engine %s for a group in a folder", SmartEngine.NAME);
+            group = ordered(engine, genesis, identities, options, List.of(mounts));
+        } else if (options.folder().isEmpty()) {
+            group = smart(genesis, identities, options, List.of(mounts));
+        } else {
+            GroupFolder folder = GroupFolder.open(options.folder().get().path(), genesis, identities);
+            if (options.nonce().isPresent() && !folder.genesis().equals(genesis)) {
+                throw new GroupStartException(
+                        "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());
+            }
+            group = smart(folder.genesis(), folder.identities(), options, List.of(mounts));
+        }
+        try {
+            group.agreeOnTime();
+            return group;
+        } catch (CompletionException e) {
+            group.close();
+            throw new GroupStartException("the group did not agree on a time: " + e.getCause(), e);
+        }
+    }
+
+    private static EmbeddedGroup smart(
+            Genesis genesis, List<Identity> identities, GroupOptions options, List<Mount> mounts) {
+        List<SmartReplica> replicas = new ArrayList<>();
+        Links links = options.links().apply(new DirectLinks(replicas));
+        for (int seat = 0; seat < identities.size(); seat++) {
+            replicas.add(new SmartReplica(new Member(genesis, seat, identities.get(seat)), mounts, options, links));
+        }
+        boolean isStarted = false;
+        try {
+            OrderingEngine engine = new SmartEngine(replicas, links, options);
+            checkMemory(replicas, genesis.size());
+            EmbeddedGroup group = new EmbeddedGroup(genesis, replicas, engine, options);
+            isStarted = true;
+            return group;
+        } finally {
+            if (!isStarted) {
+                replicas.forEach(SmartReplica::end);
+            }
+        }
+    }
+
+    /** A group takes in a replica that does not know how it voted, if enough others do. */
+    private static void checkMemory(List<SmartReplica> replicas, GroupSize size) {
+        long amnesiac = replicas.stream().filter(SmartReplica::isAmnesiac).count();
+        if (amnesiac > size.f()) {
+            throw new GroupStartException(
+                    "expected files of at least " + size.responsive() + " replicas that say how they voted, found "
+                            + (size.n() - amnesiac)
+                            + ": a group in mode ASYNC outlives its process only if it was closed; begin a new group in"
+                            + " another folder");
+        }
+    }
+
+    private static EmbeddedGroup ordered(
+            String engine, Genesis genesis, List<Identity> identities, GroupOptions options, List<Mount> mounts) {
+        Links links = options.links().apply(new DirectLinks(List.of())); // the engine has links of its own
+        List<ReplicaRuntime> replicas = IntStream.range(0, identities.size())
+                .mapToObj(seat -> new ReplicaRuntime(new Member(genesis, seat, identities.get(seat)), mounts, links))
+                .toList();
+        return new EmbeddedGroup(genesis, replicas, start(replicas, engine, options.settings()), options);
+    }
+
+    @Override
+    public List<String> engines() {
+        return engineNames();
+    }
+
+    private static List<String> engineNames() {
+        return Stream.concat(Stream.of(SmartEngine.NAME), providers().stream().map(EngineProvider::name))
+                .toList();
+    }
+
+    private static List<Identity> identities(GroupSize size, GroupOptions options) {
+        if (options.replicas().isEmpty()) {
+            return Stream.generate(Identities::generate).limit(size.n()).toList();
+        }
+        checkArgument(
+                options.replicas().size() == size.n(),
+                "expected %s replica identities, got %s",
+                size.n(),
+                options.replicas().size());
+        return options.replicas();
+    }
+
+    private static OrderingEngine start(List<ReplicaRuntime> replicas, String engine, EngineSettings settings) {
+        EngineProvider provider = providers().stream()
+                .filter(known -> known.name().equals(engine))
+                .findFirst()
+                .orElseThrow(() -> new GroupStartException(
+                        "expected an engine named " + engine + " on the class path, found " + engineNames()));
+        try {
+            return provider.start(replicas, settings);
+        } catch (EngineStartException e) {
+            throw new GroupStartException("the engine " + engine + " did not start: " + e.getMessage(), e);
+        }
+    }
+
+    private static List<EngineProvider> providers() {
+        return ServiceLoader.load(EngineProvider.class, GroupLauncher.class.getClassLoader()).stream()
+                .map(ServiceLoader.Provider::get)
+                .sorted(Comparator.comparing(EngineProvider::name))
+                .toList();
+    }
+
+    /** From thread to thread. */
+    record DirectLinks(List<SmartReplica> replicas) implements Links {
+        @Override
+        public void send(int from, int to, Topic topic, ByteString message) {
+            replicas.get(to).receive(new Inbox.Input.Frame(from, topic, message));
+        }
+
+        @Override
+        public void request(int to, ByteString envelope) {
+            replicas.get(to).receive(new Inbox.Input.Request(envelope));
+        }
+
+        @Override
+        public void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
+            client.accept(reply);
+        }
+    }
+}

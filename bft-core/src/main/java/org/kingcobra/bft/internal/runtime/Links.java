@@ -1,0 +1,29 @@
+package org.kingcobra.bft.internal.runtime;
+
+import com.google.protobuf.ByteString;
+import java.util.function.Consumer;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.internal.wire.SignedReply;
+
+/**
+ * How messages travel in an embedded group. A test wraps the group's own links to put faults between: it loses, delays or changes what
+ * passes ({@link GroupOptions#withLinks}). Called on the threads of replicas and clients: must not block.
+ */
+public interface Links {
+    /** What a message between replicas is about. */
+    enum Topic {
+        /** An encoded {@link org.kingcobra.bft.internal.order.Message}. */
+        ORDER,
+        /** An encoded {@link org.kingcobra.bft.internal.transfer.TransferMessage}. */
+        STATE
+    }
+
+    /** A message of one replica to another. */
+    void send(int from, int to, Topic topic, ByteString message);
+
+    /** What a client, or a replica as its own client, sends to one replica. */
+    void request(int to, ByteString envelope);
+
+    /** What a replica answers, or tells a subscriber. */
+    void answer(int from, SignedReply reply, Consumer<SignedReply> client);
+}

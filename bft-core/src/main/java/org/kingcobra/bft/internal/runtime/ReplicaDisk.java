@@ -1,0 +1,70 @@
+package org.kingcobra.bft.internal.runtime;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.log.FileStorage;
+import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.log.LogSettings;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.internal.replica.ReplicaConfig;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+
+/** Where one replica keeps what outlives its crashes: in its folder, or in memory. Open from one start to the next stop. */
+final class ReplicaDisk {
+    private final Optional<Path> folder;
+    private final Durability durability;
+    private final ByteString owner;
+    private final MemoryStorage memory = new MemoryStorage();
+    private volatile Optional<FileStorage> files = Optional.empty();
+
+    ReplicaDisk(Optional<GroupOptions.Folder> group, Genesis genesis, int seat) {
+        this.owner = genesis.groupId().bytes().concat(ByteString.copyFrom(new byte[] {(byte) seat}));
+        this.folder = group.map(GroupOptions.Folder::path).map(path -> GroupFolder.replica(path, seat));
+        this.durability = group.map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
+        FirstBoot.init(memory);
+    }
+
+    /**
+     * With what the replica starts, by its files.
+     *
+     * @throws GroupStartException if the device fails or has no room, or somebody else uses the folder
+     */
+    Boot start(ReplicaConfig parts) {
+        LogSettings log = new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES);
+        return Boot.from(open(), log, durability, parts, new Digest(Identities.nonce()))
+                .orElseThrow(() -> new GroupStartException("expected room for a replica in " + folder));
+    }
+
+    private Storage open() {
+        if (folder.isEmpty()) {
+            return memory;
+        }
+        close(); // a start that has failed left it open
+        try {
+            FileStorage opened = FileStorage.open(folder.get());
+            files = Optional.of(opened);
+            return opened;
+        } catch (IOException e) {
+            throw new GroupStartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** As {@link FileStorage#sync}; in memory there is nothing to wait for. */
+    void sync(Runnable synced, Consumer<Throwable> failed) {
+        files.ifPresentOrElse(opened -> opened.sync(synced, failed), synced);
+    }
+
+    void close() {
+        files.ifPresent(FileStorage::close);
+    }
+}

@@ -1,0 +1,113 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+
+/**
+ * Where one replica's services run: on a stack with {@value #STACK_BYTES_PER_BYTE} bytes for each byte of the largest envelope, so that a
+ * service can recurse over its input without an overflow. That matters since a stack does not overflow at the same depth everywhere: a
+ * compiled call takes a fifth of an interpreted one. Memory is taken as far as the stack is used.
+ */
+final class ServiceThread {
+    /** A call takes 24 to 124 bytes in the simplest case, twice that where two methods call each other for each byte. */
+    private static final long STACK_BYTES_PER_BYTE = 256;
+
+    /** Larger envelopes get a thread of their own, whose stack is given back at once. */
+    private static final int ORDINARY_ENVELOPE_BYTES = 320 << 10;
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** One at a time, so that the replicas of one process do not take the memory for it all at once. */
+    private static final Object LARGE = new Object();
+
+    private final int replica;
+    /** Not the engine's, which looks after its threads. */
+    private final ThreadGroup group = Thread.currentThread().getThreadGroup();
+
+    private final ExecutorService ordinary;
+
+    ServiceThread(int replica) {
+        this.replica = replica;
+        ordinary = Executors.newSingleThreadExecutor(task -> thread(group, replica, task, ORDINARY_ENVELOPE_BYTES));
+    }
+
+    /** A thread, not started, that can execute batches without large envelopes. */
+    static Thread ordinary(int replica, Runnable task) {
+        return thread(Thread.currentThread().getThreadGroup(), replica, task, ORDINARY_ENVELOPE_BYTES);
+    }
+
+    private static Thread thread(ThreadGroup group, int replica, Runnable task, int envelopeBytes) {
+        Thread thread = new Thread(group, task, "kingcobra-replica-" + replica, envelopeBytes * STACK_BYTES_PER_BYTE);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private static int largestEnvelope(DecidedBatch batch) {
+        int largest = 0;
+        for (var envelope : batch.envelopes()) {
+            largest = Math.max(largest, envelope.size());
+        }
+        return largest;
+    }
+
+    /** On an {@link #ordinary(int, Runnable) ordinary} thread: executes a batch there, or on a larger stack if it needs one. */
+    static <T> T callFromOrdinary(int replica, DecidedBatch batch, Supplier<T> execution) {
+        int largest = largestEnvelope(batch);
+        if (largest <= ORDINARY_ENVELOPE_BYTES) {
+            return execution.get();
+        }
+        FutureTask<T> task = new FutureTask<>(execution::get);
+        runOnLargeStack(Thread.currentThread().getThreadGroup(), replica, task, largest);
+        return result(task);
+    }
+
+    /** Runs what executes a batch and waits for it; throws what it throws. Nothing once this is closed. */
+    <T> Optional<T> call(DecidedBatch batch, Supplier<T> execution) {
+        int largest = largestEnvelope(batch);
+        FutureTask<T> task = new FutureTask<>(execution::get);
+        if (largest > ORDINARY_ENVELOPE_BYTES) {
+            runOnLargeStack(group, replica, task, largest);
+        } else {
+            try {
+                ordinary.execute(task);
+            } catch (RejectedExecutionException closed) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(result(task));
+    }
+
+    private static void runOnLargeStack(ThreadGroup group, int replica, Runnable task, int envelopeBytes) {
+        synchronized (LARGE) {
+            Thread thread = thread(group, replica, task, envelopeBytes);
+            thread.start();
+            Uninterruptibles.joinUninterruptibly(thread);
+        }
+    }
+
+    private static <T> T result(FutureTask<T> task) {
+        try {
+            return requireNonNull(Uninterruptibles.getUninterruptibly(task));
+        } catch (ExecutionException e) {
+            Throwable thrown = requireNonNull(e.getCause());
+            Throwables.throwIfUnchecked(thrown);
+            throw new IllegalStateException(thrown);
+        }
+    }
+
+    void close() {
+        MoreExecutors.shutdownAndAwaitTermination(ordinary, CLOSE_TIMEOUT);
+    }
+}

@@ -1,0 +1,96 @@
+package org.kingcobra.bft.internal.runtime;
+
+import com.google.protobuf.ByteString;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.EngineGuarantees;
+import org.kingcobra.bft.EngineGuarantees.Promise;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.GroupSize;
+
+/** The ordering protocol of docs/PROTOCOL.md, with all replicas in this process. */
+final class SmartEngine implements OrderingEngine {
+    static final String NAME = "smart";
+
+    private static final int CHECKPOINT_INTERVAL_MAX = 64;
+    private static final int CHECKPOINT_INTERVAL_IN_FOLDER = 32;
+    /** One part in so many of the heap is for batches that are kept for others, if all are as large as they may be. */
+    private static final int KEPT_BATCHES_SHARE = 4;
+
+    private final List<SmartReplica> replicas;
+    private final Links links;
+    private final int envelopeBytesMax;
+    private final boolean isInFolder;
+
+    SmartEngine(List<SmartReplica> replicas, Links links, GroupOptions options) {
+        this.replicas = replicas;
+        this.links = links;
+        this.envelopeBytesMax = options.settings().envelopeBytesMax();
+        this.isInFolder = options.folder().isPresent();
+        replicas.forEach(SmartReplica::start);
+    }
+
+    /** The protocol's settings for a group with these options. */
+    static OrderSettings settings(GroupOptions options) {
+        OrderSettings usual = OrderSettings.DEFAULT;
+        return new OrderSettings(
+                usual.window(),
+                checkpointInterval(usual.window(), options),
+                options.settings().batchEnvelopesMax(),
+                options.settings().envelopeBytesMax(),
+                usual.pendingEnvelopesMax(),
+                TimeUnit.MILLISECONDS.toMicros(options.settings().leaderTimeoutMillis()),
+                usual.statusMicros(),
+                usual.idleStatusMicros());
+    }
+
+    /**
+     * Batches are kept until the second checkpoint after them, so a small heap takes checkpoints more often. A group in a folder may start
+     * with another heap the next time, and must keep to what its log was written with.
+     */
+    private static int checkpointInterval(int window, GroupOptions options) {
+        if (options.folder().isPresent()) {
+            return CHECKPOINT_INTERVAL_IN_FOLDER;
+        }
+        long batches = Runtime.getRuntime().maxMemory()
+                / KEPT_BATCHES_SHARE
+                / options.settings().envelopeBytesMax();
+        return (int) Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2));
+    }
+
+    @Override
+    public EngineGuarantees guarantees() {
+        EnumSet<Promise> promises = EnumSet.allOf(Promise.class);
+        if (!isInFolder) {
+            promises.remove(Promise.RESTARTS_FROM_DISK);
+        }
+        return new EngineGuarantees(NAME, new GroupSize(replicas.size()).f(), List.copyOf(promises));
+    }
+
+    @Override
+    public void submit(ByteString envelope) {
+        for (int replica = 0; replica < replicas.size(); replica++) {
+            submit(replica, envelope);
+        }
+    }
+
+    @Override
+    public void submit(int replica, ByteString envelope) {
+        if (envelope.size() <= envelopeBytesMax) {
+            links.request(replica, envelope);
+        }
+    }
+
+    @Override
+    public void crash(int replica) {
+        replicas.get(replica).end();
+    }
+
+    @Override
+    public void close() {
+        replicas.forEach(SmartReplica::close);
+    }
+}

@@ -1,0 +1,118 @@
+package org.kingcobra.bft.internal.transfer;
+
+import com.google.protobuf.ByteString;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.kingcobra.bft.internal.order.Allowance;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
+
+/**
+ * The giving half: answers from what was kept at stable checkpoints, one answer a question, whoever asks. Beside the newest states
+ * it keeps the one that a peer is taking: at most {@link TransferSettings#donationsMax} in all.
+ */
+final class SnapshotServer {
+    /** What one peer is given in the time that it waits for an answer, in chunks. */
+    private static final int PIECES_PER_PERIOD = 1024;
+
+    /** So many small answers count as much as one chunk. */
+    private static final int SMALL_ANSWERS = 8;
+
+    private record Asked(long sequence, long atMicros) {}
+
+    private final long patienceMicros;
+    private final int leastBytes;
+    private final Allowance allowance;
+    private final Consumer<TransferEffect> effects;
+    private final TreeMap<Long, Snapshot> kept = new TreeMap<>();
+    /** By peer, what it has asked for last. */
+    private final TreeMap<Integer, Asked> asked = new TreeMap<>();
+
+    /** @param effects where this puts what is to be done */
+    SnapshotServer(TransferSettings settings, Consumer<TransferEffect> effects) {
+        this.patienceMicros = TransferSettings.ASKED_PERIODS * settings.answerMicros();
+        this.leastBytes = Math.max(1, settings.chunkBytes() / SMALL_ANSWERS);
+        this.allowance = new Allowance((long) PIECES_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
+        this.effects = effects;
+    }
+
+    void keep(Snapshot donation, long nowMicros) {
+        kept.put(donation.sequence(), donation);
+        int old = kept.size() - TransferSettings.DONATIONS_KEPT;
+        Iterator<Long> oldestFirst = kept.keySet().iterator();
+        for (int i = 0; i < old; i++) {
+            if (!isBeingTaken(oldestFirst.next(), nowMicros)) {
+                oldestFirst.remove();
+            }
+        }
+    }
+
+    private boolean isBeingTaken(long sequence, long nowMicros) {
+        return asked.values().stream()
+                .anyMatch(last -> last.sequence() == sequence && nowMicros - last.atMicros() < patienceMicros);
+    }
+
+    int size() {
+        return kept.size();
+    }
+
+    /** The chunks of the newest state, by what they are. */
+    void addChunksTo(Map<Digest, Page> verified) {
+        if (!kept.isEmpty()) {
+            Snapshot newest = kept.lastEntry().getValue();
+            newest.state().pages().forEach(page -> verified.putIfAbsent(page.digest(), page));
+            newest.index().forEach(page -> verified.putIfAbsent(page.digest(), page));
+        }
+    }
+
+    /** Of all these states. */
+    Stream<Page> pages() {
+        return kept.values().stream().flatMap(donation -> donation.state().pages().stream());
+    }
+
+    void askedForCheckpoint(int peer) {
+        Optional<Certificate> newest =
+                Optional.ofNullable(kept.lastEntry()).map(Map.Entry::getValue).map(Snapshot::checkpoint);
+        send(peer, new TransferMessage.NewestCheckpoint(newest));
+    }
+
+    void askedForManifest(int peer, long sequence, long nowMicros) {
+        Optional<Manifest> found = askedFor(peer, sequence, nowMicros).map(Snapshot::manifest);
+        found.ifPresent(manifest ->
+                give(peer, new TransferMessage.FoundManifest(sequence, manifest), manifest.bytes(), nowMicros));
+    }
+
+    void askedForChunk(int peer, TransferMessage.AskChunk question, long nowMicros) {
+        long sequence = question.sequence();
+        int index = question.index();
+        Optional<ByteString> found = askedFor(peer, sequence, nowMicros).flatMap(state -> state.chunk(index));
+        found.ifPresent(
+                bytes -> give(peer, new TransferMessage.FoundChunk(sequence, index, bytes), bytes.size(), nowMicros));
+    }
+
+    /** The state that a peer asks for something of. Who asks for what is not there hears so at once, and need not wait. */
+    private Optional<Snapshot> askedFor(int peer, long sequence, long nowMicros) {
+        Optional<Snapshot> found = Optional.ofNullable(kept.get(sequence));
+        if (found.isPresent()) {
+            asked.put(peer, new Asked(sequence, nowMicros));
+        } else {
+            give(peer, new TransferMessage.Gone(sequence), 0, nowMicros);
+        }
+        return found;
+    }
+
+    private void give(int to, TransferMessage answer, long bytes, long nowMicros) {
+        if (allowance.take(to, Math.max(bytes, leastBytes), nowMicros)) {
+            send(to, answer);
+        }
+    }
+
+    private void send(int to, TransferMessage answer) {
+        effects.accept(new TransferEffect.Send(to, answer));
+    }
+}

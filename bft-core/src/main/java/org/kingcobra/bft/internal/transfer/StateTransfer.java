@@ -1,0 +1,298 @@
+package org.kingcobra.bft.internal.transfer;
+
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.state.Page;
+
+/**
+ * One replica's part in giving and taking states: {@code step(event) -> effects}. The target is the highest checkpoint that Q
+ * replicas name; chunks come from several donors, and each is verified against what a quorum has signed (rule 14). One
+ * thread at a time.
+ */
+public final class StateTransfer {
+    private static final int DOUBLINGS_MAX = 6;
+
+    private final Membership genesis;
+    private final int me;
+    private final TransferSettings settings;
+    private final SnapshotServer donor;
+    private final Download.Verified verified = new Download.Verified(new TreeMap<>());
+    private List<TransferEffect> effects = new ArrayList<>();
+    private Optional<CheckpointPoll> survey = Optional.empty();
+    private Optional<Download> download = Optional.empty();
+    private long wantedSequence;
+    /** Of the last state that was taken: no other than a newer one is of use where the wanted one cannot be had. */
+    private long takenSequence;
+    /** Who alone named what came to nothing: what only they name is not chosen at the next try. */
+    private Set<Integer> failed = ImmutableSortedSet.of();
+
+    /** Of the time that a donor is given: nobody knows how long messages take. */
+    private int doublings;
+
+    /** The same for what may be named by liars alone: they have no say in how long the others are waited for. */
+    private int doublingsForFew;
+
+    private boolean isAskingAnew;
+    private boolean countsItself = true;
+    private long askAgainMicros = Long.MAX_VALUE;
+    private long nowMicros;
+
+    /** @param genesis the group's first membership: its keys are those of all that follow */
+    public StateTransfer(Membership genesis, int me, TransferSettings settings) {
+        this.genesis = genesis;
+        this.me = me;
+        this.settings = settings;
+        this.donor = new SnapshotServer(settings, this::emit);
+    }
+
+    /** A replica without memory looks for the newest state there is, whatever it holds itself. */
+    public List<TransferEffect> start(long atMicros) {
+        countsItself = false;
+        return want(0, atMicros);
+    }
+
+    /** Others have a stable checkpoint of at least this sequence, and this replica needs its state. */
+    public List<TransferEffect> need(Certificate checkpoint, long atMicros) {
+        countsItself = true; // what is wanted is known: fewer answers can lead no further back
+        return want(checkpoint.sequence(), atMicros);
+    }
+
+    /** This replica can give the state of a stable checkpoint from now on. */
+    public void keep(Snapshot donation) {
+        donor.keep(donation, nowMicros);
+    }
+
+    /** How many states this replica keeps for others. */
+    public int donations() {
+        return donor.size();
+    }
+
+    /** The pages of these states. */
+    public Stream<Page> donatedPages() {
+        return donor.pages();
+    }
+
+    /** From an authenticated peer. */
+    public List<TransferEffect> received(int peer, TransferMessage message, long atMicros) {
+        nowMicros = atMicros;
+        message.visit(new MessagesOf(peer));
+        return goOn();
+    }
+
+    /** The time that {@link #nextWakeMicros()} named has come. */
+    public List<TransferEffect> tick(long atMicros) {
+        nowMicros = atMicros;
+        return goOn();
+    }
+
+    public long nextWakeMicros() {
+        return download.isEmpty()
+                ? askAgainMicros
+                : Math.min(askAgainMicros, download.get().nextWakeMicros());
+    }
+
+    /** Whether a state is being looked for or taken. */
+    public boolean isUnderWay() {
+        return survey.isPresent() || download.isPresent();
+    }
+
+    private List<TransferEffect> want(long sequence, long atMicros) {
+        nowMicros = atMicros;
+        wantedSequence = Math.max(wantedSequence, sequence);
+        if (!isUnderWay()) {
+            ask();
+        }
+        return goOn();
+    }
+
+    private void ask() {
+        download = Optional.empty();
+        survey = Optional.of(new CheckpointPoll(genesis.size()));
+        askWhoHasNotAnswered();
+    }
+
+    private void askWhoHasNotAnswered() {
+        askAgainMicros = nowMicros + settings.answerMicros();
+        for (int peer = 0; peer < genesis.size().n(); peer++) {
+            if (peer != me && !survey.orElseThrow().hasAnswerOf(peer)) {
+                emit(new TransferEffect.Send(peer, new TransferMessage.AskCheckpoint()));
+            }
+        }
+    }
+
+    private List<TransferEffect> goOn() {
+        survey.ifPresent(this::choose);
+        if (survey.isPresent() && nowMicros >= askAgainMicros) {
+            askOn(survey.get());
+        }
+        download.ifPresent(this::goOn);
+        List<TransferEffect> taken = effects;
+        effects = new ArrayList<>();
+        return taken;
+    }
+
+    private void choose(CheckpointPoll answers) {
+        if (!isEnough(answers)) {
+            return;
+        }
+        Optional<Certificate> target = answers.highest(failed).filter(known -> known.sequence() >= wantedSequence);
+        if (target.isPresent()) {
+            take(target.get(), answers);
+        } else if (wantedSequence == 0
+                && answers.highest(ImmutableSortedSet.of()).isEmpty()) {
+            finish();
+            effects.add(new TransferEffect.NothingNewer());
+        }
+    }
+
+    private void take(Certificate target, CheckpointPoll answers) {
+        survey = Optional.empty();
+        isAskingAnew = false;
+        askAgainMicros = Long.MAX_VALUE;
+        boolean isNamedByACorrectOne = answers.donors(target).size() >= answers.oneCorrect();
+        if (!isNamedByACorrectOne) {
+            emit(new TransferEffect.Show(target));
+        }
+        donor.addChunksTo(verified.byDigest());
+        int patience = isNamedByACorrectOne ? doublings : doublingsForFew;
+        download = Optional.of(new Download(target, answers, settings, patience, verified, this::emit));
+    }
+
+    private boolean isEnough(CheckpointPoll answers) {
+        return answers.size() + (countsItself ? 1 : 0) >= genesis.size().quorum();
+    }
+
+    /**
+     * Who has answered already is asked anew where the answers do not help. Whoever has the only certificate of a checkpoint
+     * may keep its state to itself: an older one that others give is better than none.
+     */
+    private void askOn(CheckpointPoll answers) {
+        Optional<Certificate> older = answers.highest(failed).filter(known -> known.sequence() > takenSequence);
+        if (isEnough(answers) && isAskingAnew && older.isPresent()) {
+            take(older.get(), answers);
+        } else if (isEnough(answers)) {
+            failed = isAskingAnew ? ImmutableSortedSet.of() : failed;
+            isAskingAnew = true;
+            ask();
+        } else {
+            askWhoHasNotAnswered();
+        }
+    }
+
+    private void goOn(Download running) {
+        running.goOn(nowMicros);
+        Optional<TransferEffect.Install> result = running.result();
+        if (result.isPresent()) {
+            taken(running.target().sequence());
+            effects.add(result.get());
+        } else if (running.isHopeless()) {
+            if (running.isNamedByACorrectOne()) {
+                doublings = doublingsAfter(running, doublings);
+            } else {
+                failed = failedWith(running.namedBy());
+                doublingsForFew = doublingsAfter(running, doublingsForFew);
+            }
+            ask();
+        }
+    }
+
+    /** As many as may be liars are remembered together, or two of them could take turns. */
+    private Set<Integer> failedWith(Set<Integer> donors) {
+        Set<Integer> all = ImmutableSortedSet.<Integer>naturalOrder()
+                .addAll(failed)
+                .addAll(donors)
+                .build();
+        return all.size() < genesis.size().oneCorrect() ? all : donors;
+    }
+
+    private static int doublingsAfter(Download inVain, int doublings) {
+        if (inVain.isTooSoon()) {
+            return Math.min(doublings + 1, DOUBLINGS_MAX);
+        }
+        return inVain.isGone() ? doublings : 0;
+    }
+
+    private void taken(long sequence) {
+        takenSequence = Math.max(takenSequence, sequence);
+        if (sequence >= wantedSequence) {
+            finish();
+        } else {
+            ask();
+        }
+    }
+
+    private void finish() {
+        survey = Optional.empty();
+        download = Optional.empty();
+        verified.byDigest().clear();
+        failed = ImmutableSortedSet.of();
+        isAskingAnew = false;
+        askAgainMicros = Long.MAX_VALUE;
+        wantedSequence = 0;
+        doublings = 0;
+        doublingsForFew = 0;
+        countsItself = true;
+    }
+
+    private void emit(TransferEffect effect) {
+        effects.add(effect);
+    }
+
+    private boolean isValid(Certificate checkpoint) {
+        return checkpoint.isValid(genesis.numbered(checkpoint.slot().membership()), SignedKind.CHECKPOINT);
+    }
+
+    /** Questions go to the donor; answers to the survey, or to the download that asked. */
+    private final class MessagesOf implements TransferMessage.Visitor {
+        private final int peer;
+
+        MessagesOf(int peer) {
+            this.peer = peer;
+        }
+
+        @Override
+        public void askCheckpoint(TransferMessage.AskCheckpoint message) {
+            donor.askedForCheckpoint(peer);
+        }
+
+        @Override
+        public void newestCheckpoint(TransferMessage.NewestCheckpoint message) {
+            if (survey.isPresent() && message.certificate().stream().allMatch(StateTransfer.this::isValid)) {
+                survey.get().add(peer, message.certificate());
+            }
+        }
+
+        @Override
+        public void askManifest(TransferMessage.AskManifest message) {
+            donor.askedForManifest(peer, message.sequence(), nowMicros);
+        }
+
+        @Override
+        public void foundManifest(TransferMessage.FoundManifest message) {
+            download.ifPresent(running -> running.received(peer, message));
+        }
+
+        @Override
+        public void askChunk(TransferMessage.AskChunk message) {
+            donor.askedForChunk(peer, message, nowMicros);
+        }
+
+        @Override
+        public void foundChunk(TransferMessage.FoundChunk message) {
+            download.ifPresent(running -> running.received(peer, message));
+        }
+
+        @Override
+        public void gone(TransferMessage.Gone message) {
+            download.ifPresent(running -> running.received(peer, message));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package org.kingcobra.bft.internal.transfer;
+
+import org.kingcobra.bft.internal.order.Certificate;
+
+/** What a step of state transfer asks of its surroundings. */
+public sealed interface TransferEffect {
+    void visit(Visitor visitor);
+
+    /** To one other replica; may get lost. */
+    record Send(int to, TransferMessage message) implements TransferEffect {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.send(this);
+        }
+    }
+
+    /**
+     * To all others, since too few of them name it to be sure that one of them is correct: whoever has come to the state can give it as soon
+     * as it knows that a quorum has signed it.
+     */
+    record Show(Certificate checkpoint) implements TransferEffect {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.show(this);
+        }
+    }
+
+    /** The state of a checkpoint, verified chunk by chunk: it takes the place of the replica's own. */
+    record Install(Snapshot state) implements TransferEffect {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.install(this);
+        }
+    }
+
+    /** Q replicas were asked, and none has a checkpoint that would help. */
+    record NothingNewer() implements TransferEffect {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.nothingNewer(this);
+        }
+    }
+
+    /** A donor gave what the certificate contradicts. Over an authenticated link only a liar does; nobody else can see it. */
+    record Suspect(int donor, String why) implements TransferEffect {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.suspect(this);
+        }
+    }
+
+    /** One for each effect. */
+    interface Visitor {
+        void send(Send effect);
+
+        void show(Show effect);
+
+        void install(Install effect);
+
+        void nothingNewer(NothingNewer effect);
+
+        void suspect(Suspect effect);
+    }
+}

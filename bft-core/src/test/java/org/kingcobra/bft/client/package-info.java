@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.client;
-
-import org.jspecify.annotations.NullMarked;

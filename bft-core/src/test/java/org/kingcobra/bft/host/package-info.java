@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.host;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,67 @@
+package org.kingcobra.bft.internal.bftsmart;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import bftsmart.consensus.messages.ConsensusMessage;
+import bftsmart.consensus.messages.MessageFactory;
+import bftsmart.tom.leaderchange.CertifiedDecision;
+import java.util.HashSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.GroupSize;
+
+/** The last gate before execution. */
+class DeliveryTest {
+    private static final GroupSize SIZE = new GroupSize(4);
+    private static final int SELF = 3;
+
+    private final Recorder recorder = new Recorder();
+    private final ArtifactDelivery delivery = new ArtifactDelivery(
+            recorder, new ArtifactBatch.Limits(10, 1_000), new Certificates(SIZE, SELF), new Lifeline() {
+                @Override
+                public boolean isCut() {
+                    return recorder.halts() > 0;
+                }
+
+                @Override
+                public void halt(String reason) {
+                    recorder.halted(reason);
+                }
+            });
+
+    /** What the replica holds, and how many others accepted it. */
+    private static CertifiedDecision decision(int instance, byte[] value, int votes) {
+        HashSet<ConsensusMessage> accepts = new HashSet<>();
+        for (int voter = 0; voter < votes; voter++) {
+            ConsensusMessage accept =
+                    new ConsensusMessage(MessageFactory.ACCEPT, instance, 0, voter, EnvelopeId.sha256(value));
+            accept.authenticated = true;
+            accepts.add(accept);
+        }
+        return new CertifiedDecision(0, instance, value, accepts);
+    }
+
+    @Test
+    void whatAQuorumAcceptedIsExecutedInOrder() {
+        delivery.execute(decision(0, TestGroup.batch("a"), SIZE.quorum()));
+        delivery.execute(decision(1, TestGroup.batch("b", "c"), SIZE.quorum()));
+        assertEquals(List.of("a", "b", "c"), recorder.executed());
+        assertEquals(0, recorder.halts());
+    }
+
+    @Test
+    void whatNoQuorumAcceptedStopsTheReplicaAndIsNotExecuted() {
+        delivery.execute(decision(0, TestGroup.batch("a"), SIZE.quorum() - 1));
+        delivery.execute(decision(0, TestGroup.batch("a"), SIZE.quorum()));
+        assertEquals(List.of(), recorder.executed());
+        assertTrue(recorder.haltReason().startsWith("no quorum accepted"), recorder.haltReason());
+    }
+
+    @Test
+    void aGapInTheOrderStopsTheReplica() {
+        delivery.execute(decision(1, TestGroup.batch("b"), SIZE.quorum()));
+        assertEquals(List.of(), recorder.executed());
+        assertTrue(recorder.haltReason().contains("skipped"), recorder.haltReason());
+    }
+}

@@ -1,0 +1,135 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.state.MalformedStateException;
+
+class ClientWindowsTest {
+    private static final ClientId REPLICA = client("replica");
+    private static final int BYTES_MAX = 10_000;
+
+    private final ClientWindows windows = empty();
+
+    @Test
+    void resultsOfWhoWasSilentForLongestAreForgottenFirst() {
+        execute(windows, "alice", 1, 4_000);
+        execute(windows, "bob", 2, 4_000);
+        execute(windows, "alice", 2, 10);
+        execute(windows, "carol", 1, 4_000);
+        assertTrue(windows.bytes() <= BYTES_MAX);
+        ClientWindow bob = windows.open(client("bob"));
+        assertTrue(bob.find(2).orElseThrow().reply(2).is(HostStatus.RESULT_FORGOTTEN));
+        assertEquals(1, bob.floor(), "what was delayed can still be executed");
+        ClientWindow alice = windows.open(client("alice"));
+        assertEquals(4_000, alice.find(1).orElseThrow().reply(1).result().size());
+    }
+
+    @Test
+    void whereNoResultsAreLeftWhoWasSilentForLongestIsForgottenAndCannotActAgain() {
+        execute(windows, "bob", 2, 0);
+        for (int number = 1; windows.floor(client("bob")) == 1; number++) {
+            assertTrue(number <= BYTES_MAX, "bob is remembered for ever");
+            execute(windows, "alice", number, 0);
+        }
+        assertEquals(3, windows.floor(client("bob")));
+        assertEquals(1, windows.floor(client("alice")));
+        assertTrue(windows.bytes() <= BYTES_MAX);
+    }
+
+    /** Else they could have every answer forgotten as soon as it is given. */
+    @Test
+    void whoNeverComesBackLeavesRoomForTheResultsOfOthers() {
+        for (int number = 1; windows.bytes() < BYTES_MAX - 1_000; number++) {
+            execute(windows, "bob", number, 0);
+        }
+        execute(windows, "alice", 1, 4_000);
+        ClientWindow alice = windows.open(client("alice"));
+        assertEquals(4_000, alice.find(1).orElseThrow().reply(1).result().size());
+        assertEquals(1, alice.floor());
+    }
+
+    @Test
+    void aRestoredCopyForgetsTheSameNext() throws MalformedStateException {
+        execute(windows, "bob", 1, 4_000);
+        execute(windows, "alice", 1, 4_000);
+        execute(windows, "bob", 2, 10);
+        ClientWindows copy = empty();
+        copy.restore(windows.pages());
+        assertEquals(windows.root(), copy.root());
+        for (int number = 1; copy.floor(client("alice")) == 1; number++) {
+            assertTrue(number <= BYTES_MAX, "alice is remembered for ever");
+            execute(windows, "carol", number, number == 1 ? 4_000 : 0);
+            execute(copy, "carol", number, number == 1 ? 4_000 : 0);
+            assertEquals(windows.root(), copy.root());
+        }
+        assertEquals(2, windows.floor(client("alice")));
+        assertEquals(1, windows.floor(client("bob")));
+    }
+
+    /** Else each operation of a client that is gone would take memory for ever. */
+    @Test
+    void whatAFloorHasPassedIsForgottenAlsoOfAClientThatNeverComesBack() throws MalformedStateException {
+        windows.beginBatch(1);
+        execute(windows, "alice", 1, 10);
+        windows.beginBatch(2);
+        ClientWindow alice = windows.open(client("alice"));
+        alice.raiseFloor(2);
+        windows.close(alice);
+        assertFalse(alice.history().isEmpty());
+        ClientWindows copy = empty();
+        copy.restore(windows.pages());
+        windows.beginBatch(3);
+        assertTrue(alice.history().isEmpty());
+        copy.beginBatch(3);
+        assertEquals(windows.pages(), copy.pages());
+        assertEquals(windows.root(), copy.root());
+    }
+
+    @Test
+    void aNewcomerGetsThePlaceOfWhoWasSilentForLongestButOfNoReplica() throws MalformedStateException {
+        execute(windows, "alice", 7, 10);
+        execute(windows, "bob", 1, 10);
+        execute(windows, "carol", 1, 10);
+        execute(windows, "alice", 8, 10);
+        assertEquals(1, windows.floor(client("somebody else")));
+
+        execute(windows, "dave", 1, 10); // takes bob's place, who had come to 1
+        assertEquals(2, windows.floor(client("bob")));
+        execute(windows, "erin", 2, 10); // takes carol's
+        execute(windows, "frank", 2, 10); // takes alice's, who had come to 8
+
+        assertEquals(9, windows.floor(client("somebody else")));
+        assertEquals(1, windows.floor(REPLICA));
+        ClientWindows copy = empty();
+        copy.restore(windows.pages());
+        assertEquals(windows.root(), copy.root());
+        execute(windows, "bob", 9, 10);
+        execute(copy, "bob", 9, 10);
+        assertEquals(windows.root(), copy.root());
+        assertEquals(1, copy.firstFree(REPLICA));
+    }
+
+    private static ClientWindows empty() {
+        return new ClientWindows(List.of(REPLICA), new HostRules(1, 1, 3, BYTES_MAX));
+    }
+
+    private static void execute(ClientWindows windows, String client, long number, int resultBytes) {
+        ClientWindow window = windows.open(client(client));
+        ExecutedRun run = new ExecutedRun(number, 1);
+        run.add(number, Reply.done(ByteString.copyFrom(new byte[resultBytes])));
+        window.remember(run);
+        windows.close(window);
+    }
+
+    private static ClientId client(String name) {
+        return ServiceHarness.identity(name).id();
+    }
+}

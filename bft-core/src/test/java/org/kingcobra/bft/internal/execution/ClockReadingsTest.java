@@ -1,0 +1,56 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+
+/** Rule 12, by ordered commands of four replicas. */
+class ClockReadingsTest {
+    private static final long CENTURY = 3_155_760_000_000_000L;
+    private static final List<Identity> REPLICAS = IntStream.range(0, 4)
+            .mapToObj(seat -> ServiceHarness.identity("replica " + seat))
+            .toList();
+    private static final Genesis GENESIS = new Genesis(
+            ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),
+            REPLICAS.stream().map(Identity::id).toList());
+
+    private final ReplicaHost host =
+            new ReplicaHost(GENESIS, new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()), List.of());
+    private long trueMicros = CENTURY / 2;
+
+    private void tell(int seat, long micros) {
+        Identity replica = REPLICAS.get(seat);
+        long number = host.firstFreeOperation(replica.id());
+        ByteString envelope = new EnvelopeSigner(GENESIS.groupId(), replica)
+                .sign(
+                        number,
+                        number,
+                        List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(micros))));
+        host.apply(new DecidedBatch(host.sequence() + 1, List.of(envelope)));
+    }
+
+    private void tellAll() {
+        trueMicros++;
+        IntStream.range(0, 4).forEach(seat -> tell(seat, trueMicros));
+        assertEquals(trueMicros, host.agreedTimeMicros());
+    }
+
+    /** Each shows a wrong time once, never two of them at a time, and is put right. */
+    @Test
+    void oneClockAfterTheOtherIsACenturyAheadAndTheGroupKeepsItsTime() {
+        tellAll();
+        for (int seat = 0; seat < 4; seat++) {
+            tell(seat, trueMicros + CENTURY);
+            assertEquals(trueMicros, host.agreedTimeMicros());
+            tellAll();
+        }
+    }
+}

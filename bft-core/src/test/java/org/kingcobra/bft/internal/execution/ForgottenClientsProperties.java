@@ -1,0 +1,156 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.statistics.Statistics;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+
+/** Rule 16 where there are many more clients than places: nothing runs twice, and whoever is new or was forgotten is served. */
+class ForgottenClientsProperties {
+    private static final Genesis GENESIS = ServiceHarness.genesis();
+    private static final List<Identity> CLIENTS = IntStream.range(0, 12)
+            .mapToObj(i -> ServiceHarness.identity("client " + i))
+            .toList();
+    private static final RequestedOperation OPERATION = new RequestedOperation(1, ByteString.EMPTY);
+
+    /** One envelope of a batch: a new one of a client, or an old one once more. */
+    private record Step(boolean isOld, int which, int operations, boolean isLate) {}
+
+    private final Map<OperationId, Integer> executions = new TreeMap<>();
+
+    private ReplicaHost host(int places) {
+        Service counter = new Service() {
+            @Override
+            public Reply apply(Ordered command, Context context) {
+                executions.merge(command.operation(), 1, Integer::sum);
+                return Reply.DONE;
+            }
+        };
+        return new ReplicaHost(
+                GENESIS,
+                bytes -> new EnvelopeCheck(GENESIS.groupId(), (client, digest, signature) -> true).check(bytes),
+                List.of(new Mount(1, "counter", space -> counter)),
+                new HostRules(2, 8, places, 4_000));
+    }
+
+    private static ByteString sign(Identity client, long first, int operations) {
+        return new EnvelopeSigner(GENESIS.groupId(), unsigned(client))
+                .sign(first, first, java.util.Collections.nCopies(operations, OPERATION));
+    }
+
+    private static Identity unsigned(Identity client) {
+        return new Identity() {
+            @Override
+            public org.kingcobra.bft.model.ClientId id() {
+                return client.id();
+            }
+
+            @Override
+            public ByteString sign(Digest digest) {
+                return ByteString.EMPTY;
+            }
+        };
+    }
+
+    @Property(tries = 300)
+    void nothingRunsTwiceAndNewcomersAreServed(@ForAll("traffic") List<List<Step>> traffic) throws Exception {
+        ReplicaHost host = host(3);
+        List<ByteString> old = new ArrayList<>();
+        Map<Integer, Long> lateNumbers = new TreeMap<>();
+        for (List<Step> steps : traffic) {
+            List<ByteString> batch = new ArrayList<>();
+            List<Boolean> mustBeServed = new ArrayList<>();
+            for (Step step : steps) {
+                if (step.isOld && !old.isEmpty()) {
+                    batch.add(old.get(step.which % old.size()));
+                    mustBeServed.add(false);
+                    continue;
+                }
+                int client = step.which % CLIENTS.size();
+                long fresh = host.firstFreeOperation(CLIENTS.get(client).id());
+                // whoever is late has asked where to start some batches ago
+                long first = step.isLate ? lateNumbers.getOrDefault(client, fresh) : fresh;
+                lateNumbers.put(client, Math.max(first, fresh) + step.operations);
+                ByteString envelope = sign(CLIENTS.get(client), first, step.operations);
+                batch.add(envelope);
+                mustBeServed.add(!step.isLate && batch.size() == 1);
+                old.add(envelope);
+            }
+            Execution execution = host.apply(new DecidedBatch(host.sequence() + 1, batch));
+            for (int i = 0; i < batch.size(); i++) {
+                OperationResult result = Leaf.parseFrom(
+                                execution.leaves().get(i).leaf())
+                        .getReply()
+                        .getResults(0);
+                boolean isServed = result.getStatus() == HostStatus.DONE.code();
+                Statistics.label("outcome").collect(isServed ? "served" : "expired");
+                assertTrue(isServed || !mustBeServed.get(i), "status " + result.getStatus());
+            }
+        }
+        executions.forEach((operation, times) -> assertEquals(1, times, operation.toString()));
+        executions.clear();
+    }
+
+    /** Else one envelope could use up the numbers of everybody who comes later. */
+    @Example
+    void nobodyCanUseUpTheNumbersOfOthers() {
+        ReplicaHost host = host(1);
+        for (long first : List.of(Long.MAX_VALUE - 1, 1L << 40, Limits.operationMax(1) + 1)) {
+            Execution execution = host.apply(new DecidedBatch(
+                    host.sequence() + 1, List.of(sign(CLIENTS.get(0), first + host.sequence() * first, 1))));
+            assertEquals(List.of(), execution.leaves());
+        }
+        long highest = Limits.operationMax(host.sequence() + 1);
+        assertNotEquals(
+                List.of(),
+                host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(CLIENTS.get(0), highest, 1))))
+                        .leaves());
+        host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(CLIENTS.get(1), highest + 1, 1))));
+        assertTrue(host.firstFreeOperation(CLIENTS.get(2).id()) <= Limits.operationMax(host.sequence()));
+    }
+
+    @Provide
+    Arbitrary<List<List<Step>>> traffic() {
+        return Combinators.combine(
+                        Arbitraries.of(true, false, false),
+                        Arbitraries.integers().between(0, 99),
+                        Arbitraries.integers().between(1, 3),
+                        Arbitraries.of(true, false))
+                .as(Step::new)
+                .list()
+                .ofMinSize(1)
+                .ofMaxSize(5)
+                .list()
+                .ofMinSize(1)
+                .ofMaxSize(40);
+    }
+}

@@ -1,0 +1,359 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.model.BrokenInvariantError;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.WorkMeter;
+
+/** A command that fails alike everywhere is refused alike everywhere, and its client is told the truth about the effect. */
+class ServiceFailureTest {
+    private static final Identity ALICE = ServiceHarness.identity("alice");
+
+    private final ServiceHarness harness = ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT);
+
+    private Reply execute(String text) {
+        return harness.execute(ALICE, Shelf.TAG, ByteString.copyFromUtf8(text));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"exception", "checked", "assertion", "invariant", "linkage", "overflow", "impossible length"})
+    void whatEveryReplicaMeetsAlikeIsRefusedWithoutATrace(String what) {
+        var before = harness.stateRoots().get("shelf");
+        Throwable thrown = common(what).orElseThrow();
+        String name = (thrown instanceof Error ? Error.class : thrown.getClass()).getName();
+
+        for (String where : List.of("apply ", "hear ")) {
+            Reply reply = execute(where + what);
+
+            assertEquals(Reply.refused(HostStatus.SERVICE_FAILED, name), reply);
+            assertEquals(before, harness.stateRoots().get("shelf"));
+        }
+        assertEquals(2, harness.failures().size());
+        assertEquals(thrown.getClass(), harness.failures().get(0).thrown().getClass());
+        assertTrue(execute("a book").isDone());
+    }
+
+    /** The first replica in a Java machine gets another error than those after it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"initializer exception", "initializer assertion", "initializer overflow"})
+    void aFailingStaticInitializerHasTheSameReplyAtEveryReplica(String what) {
+        ServiceHarness second = ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT);
+        ByteString command = ByteString.copyFromUtf8("apply " + what);
+
+        Reply reply = harness.execute(ALICE, Shelf.TAG, command);
+
+        assertTrue(reply.is(HostStatus.SERVICE_FAILED));
+        assertEquals(reply, second.execute(ALICE, Shelf.TAG, command));
+    }
+
+    /** Four bytes from a client must not stop the group: the heap's size has no part in this. */
+    @Test
+    void aLengthThatNoArrayOrTextCanHaveIsRefused() {
+        for (String what : List.of("longest array", "longest text")) {
+            Reply reply = execute("apply " + what);
+            assertEquals(Reply.refused(HostStatus.SERVICE_FAILED, Error.class.getName()), reply);
+        }
+    }
+
+    /** Others may have room for the command, and execute it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"apply memory", "hear memory", "apply wrapped memory", "apply memory without a message"})
+    void whatIsAReplicasOwnTroubleStopsIt(String command) {
+        assertThrows(OutOfMemoryError.class, () -> execute(command));
+    }
+
+    @Test
+    void anOverflowInTheMiddleOfAChangeIsTakenBack() throws InterruptedException {
+        Thread small = new Thread(
+                null,
+                () -> {
+                    for (int deeper = 0; deeper < 300; deeper++) { // it ends in another place each time
+                        executeBelow(deeper, "recurse");
+                        assertEquals(
+                                Map.of(), harness.service(Shelf.class).numbers.view(), "after " + deeper);
+                    }
+                },
+                "small stack",
+                256 << 10);
+        AtomicReference<Throwable> thrown = new AtomicReference<>();
+        small.setUncaughtExceptionHandler((thread, failure) -> thrown.set(failure));
+        small.start();
+        small.join();
+        assertEquals(Optional.empty(), Optional.ofNullable(thrown.get()));
+        assertEquals(300, harness.failures().size());
+    }
+
+    private Reply executeBelow(int calls, String text) {
+        return calls == 0 ? execute(text) : executeBelow(calls - 1, text);
+    }
+
+    @Test
+    void aTickThatFailsOrIsRefusedAboveIsReportedEachTime() {
+        execute("apply at each tick");
+        assertTrue(harness.advanceTo(10).is(HostStatus.SERVICE_FAILED));
+        assertTrue(harness.advanceTo(20).is(HostStatus.SERVICE_FAILED));
+        assertEquals(
+                List.of("shelf", "shelf"),
+                harness.failures().stream().map(ServiceFailure::service).toList());
+        execute("emit at each tick");
+        harness.advanceTo(30);
+        assertEquals(3, harness.failures().size());
+        assertEquals(30, harness.host().agreedTimeMicros());
+    }
+
+    @Test
+    void aReadThatFailsIsReportedWithTheNextBatch() {
+        Reply reply = harness.host().read(Shelf.TAG, ByteString.copyFromUtf8("overflow"));
+        assertEquals(Reply.refused(HostStatus.SERVICE_FAILED, Error.class.getName()), reply);
+        execute("a book");
+        assertEquals(1, harness.failures().size());
+    }
+
+    @Test
+    void whoSwallowsTheEndOfItsWorkIsEndedAllTheSame() {
+        assertTrue(execute("go on for ever").is(HostStatus.TOO_MUCH_WORK));
+        assertFalse(harness.service(Shelf.class).texts.contains("go on for ever"));
+    }
+
+    @Test
+    void whatAStateMachineHasDoneStandsAndItsClientIsToldSo() {
+        ServiceHarness account = ServiceHarness.with(Mount.of(Account::new));
+
+        Reply reply = account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("withdraw"));
+
+        assertTrue(reply.effective() && reply.is(HostStatus.SERVICE_FAILED));
+        assertEquals(NullPointerException.class.getName(), reply.text());
+        assertEquals(
+                "90",
+                account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.EMPTY)
+                        .text());
+    }
+
+    @Test
+    void aStateThatCannotBeReadStopsNoReplicaAndIsGivenToNobody() {
+        ServiceHarness account = ServiceHarness.with(Mount.of(Account::new));
+        account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
+
+        assertThrows(StackOverflowError.class, () -> account.host().snapshot());
+        var checkpoint = account.host().checkpoint().image();
+
+        assertThrows(MalformedStateException.class, () -> account.host().restore(checkpoint));
+        account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.EMPTY);
+        assertEquals(1, account.failures().size());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void throwAnything(Throwable thrown) throws T {
+        throw (T) thrown;
+    }
+
+    private static void fail(String what) {
+        if (what.equals("memory")) {
+            throw new OutOfMemoryError("a test");
+        }
+        if (what.equals("wrapped memory")) {
+            throw new IllegalStateException(new OutOfMemoryError("a test"));
+        }
+        if (what.equals("memory without a message")) {
+            throw new OutOfMemoryError();
+        }
+        if (what.startsWith("initializer ")) {
+            initialize(what);
+        }
+        if (what.startsWith("longest ")) {
+            int length = Integer.MAX_VALUE;
+            assertEquals(
+                    length,
+                    what.endsWith("array")
+                            ? new byte[length].length
+                            : "ab".repeat(length).length());
+        }
+        Optional<Throwable> common = common(what);
+        if (common.isPresent()) {
+            ServiceFailureTest.<RuntimeException>throwAnything(common.get());
+        }
+    }
+
+    private static Optional<Throwable> common(String what) {
+        return Optional.ofNullable(
+                switch (what) {
+                    case "exception" -> new IllegalStateException("a bug");
+                    case "checked" -> new IOException("thrown without being declared, as in Kotlin");
+                    case "assertion" -> new AssertionError("a bug");
+                    case "invariant" -> new BrokenInvariantError("a bug");
+                    case "linkage" -> new NoClassDefFoundError("org/example/NotOnTheClassPath");
+                    case "overflow" -> new StackOverflowError();
+                    case "impossible length" ->
+                        new IllegalStateException(new OutOfMemoryError("Requested array size exceeds VM limit"));
+                    default -> null;
+                });
+    }
+
+    private static void initialize(String what) {
+        assertEquals(
+                0,
+                switch (what) {
+                    case "initializer exception" -> FailsWithException.VALUE;
+                    case "initializer assertion" -> FailsWithAssertion.VALUE;
+                    default -> FailsWithOverflow.VALUE;
+                });
+    }
+
+    private static int valueOrFail(Throwable thrown) {
+        ServiceFailureTest.<RuntimeException>throwAnything(thrown);
+        return 0;
+    }
+
+    private static final class FailsWithException {
+        static final int VALUE = valueOrFail(new IllegalStateException("expected a setting"));
+    }
+
+    private static final class FailsWithAssertion {
+        static final int VALUE = valueOrFail(new AssertionError("expected a setting"));
+    }
+
+    private static final class FailsWithOverflow {
+        static final int VALUE = valueOrFail(new StackOverflowError());
+    }
+
+    private record Put(String text) implements DomainEvent {}
+
+    /** Puts a text down, then fails as the text says. */
+    private static final class Shelf implements Service {
+        static final int TAG = 3;
+        static final Mount MOUNT = new Mount(TAG, "shelf", Shelf::new);
+
+        private final ReplicatedMap<String, Long> texts;
+        private final ReplicatedMap<Long, Long> numbers;
+        private final WorkMeter work;
+
+        Shelf(StateSpace space) {
+            texts = space.map("texts", Codec.STRING, Codec.LONG);
+            numbers = space.map("numbers", Codec.LONG, Codec.LONG);
+            work = space.work();
+        }
+
+        @Override
+        public Reply apply(Ordered command, Context context) {
+            String text = command.payload().toStringUtf8();
+            texts.put(text, 1L);
+            if (text.equals("recurse")) {
+                return recurse(0);
+            }
+            if (text.equals("go on for ever")) {
+                try {
+                    work.spend(Long.MAX_VALUE / 2);
+                } catch (WorkMeter.ExhaustedException ignored) {
+                    return Reply.DONE;
+                }
+            }
+            fail(text.replaceFirst("apply ", ""));
+            context.emit(new Put(text));
+            return Reply.DONE;
+        }
+
+        private Reply recurse(long depth) {
+            numbers.put(depth & 127, depth);
+            numbers.remove((depth + 64) & 127);
+            return depth < 0 ? Reply.DONE : recurse(depth + 1);
+        }
+
+        @Override
+        public Reply read(ByteString query) {
+            fail(query.toStringUtf8());
+            return Reply.DONE;
+        }
+
+        @Override
+        public void onTime(Ordered cause, Context context) {
+            if (texts.contains("emit at each tick")) {
+                context.emit(new Put("refuse"));
+            } else if (texts.contains("apply at each tick")) {
+                fail("assertion");
+            }
+        }
+    }
+
+    /** Hears what is put down. */
+    private static final class Critic implements Service {
+        static final Mount MOUNT = new Mount(4, "critic", space -> new Critic());
+
+        @Override
+        public Reply apply(Ordered command, Context context) {
+            return Reply.DONE;
+        }
+
+        @Override
+        public Reply on(DomainEvent event, Ordered cause, Context context) {
+            String text = ((Put) event).text();
+            fail(text.replaceFirst("hear ", ""));
+            return text.equals("refuse") ? Reply.malformed("expected something else") : Reply.DONE;
+        }
+    }
+
+    /** Takes money before it looks up a limit that nobody has set. */
+    private static final class Account implements StateMachine {
+        private final Map<String, Integer> limits = new TreeMap<>();
+        private int balance = 100;
+        private boolean broken;
+
+        @Override
+        public Reply apply(Ordered command) {
+            broken |= command.payload().toStringUtf8().startsWith("break");
+            if (command.payload().toStringUtf8().equals("withdraw")) {
+                balance -= 10;
+                balance -= Objects.requireNonNull(limits.get("fee"));
+            }
+            return Reply.done("" + balance);
+        }
+
+        @Override
+        public ByteString snapshot() {
+            if (broken) {
+                throw new StackOverflowError();
+            }
+            return ByteString.copyFromUtf8("" + balance);
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {
+            balance = Integer.parseInt(snapshot.toStringUtf8());
+        }
+    }
+
+    /** Replies are state: a text of Protocol Buffers would make replicas diverge that use two versions of it. */
+    @Test
+    void whatTheHostCannotDecodeIsRefusedInItsOwnWords() {
+        Reply reply = ServiceHarness.with()
+                .execute(ServiceHarness.identity("alice"), HostCommands.TAG, ByteString.copyFromUtf8("garbage"));
+        assertEquals("MALFORMED_COMMAND, without effect: expected a HostCommand", reply.toString());
+    }
+}

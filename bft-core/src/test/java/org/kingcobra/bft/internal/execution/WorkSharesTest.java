@@ -1,0 +1,145 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.StateSpace;
+
+/** What a client may ask of one batch, and that what is left waits without a trace. */
+class WorkSharesTest {
+    private static final Identity ALICE = ServiceHarness.identity("alice");
+    private static final Identity BOB = ServiceHarness.identity("bob");
+    private static final String QUARTER = Long.toString(WorkShares.CLIENT_STEPS_MAX / 4);
+    private static final String MORE_THAN_A_SHARE = Long.toString(WorkShares.CLIENT_STEPS_MAX);
+
+    /** Does as much work as it is told, and counts how often. */
+    private static final class Miner implements Service {
+        static final Mount MOUNT = new Mount(1, "miner", Miner::new);
+        private final ReplicatedCell<Long> done;
+        private final StateSpace space;
+
+        Miner(StateSpace space) {
+            this.space = space;
+            done = space.cell("done", Codec.LONG, 0L);
+        }
+
+        @Override
+        public Reply apply(Ordered command, Context context) {
+            String what = command.payload().toStringUtf8();
+            if (what.equals("overflow")) {
+                throw new StackOverflowError();
+            }
+            for (int i = 0; i < 1_000 && what.equals("emit"); i++) {
+                context.emit(new DomainEvent() {});
+            }
+            if (what.equals("publish")) {
+                context.publish("news", ByteString.copyFrom(new byte[100_000]));
+            }
+            if (!what.matches("\\d+")) {
+                return Reply.DONE;
+            }
+            done.set(done.get() + 1);
+            space.work().spend(Long.parseLong(what));
+            return Reply.done(Long.toString(done.get()));
+        }
+    }
+
+    private final ServiceHarness harness = ServiceHarness.with(Miner.MOUNT);
+
+    private static ByteString envelope(Identity who, int operations, String steps) {
+        RequestedOperation operation = new RequestedOperation(1, ByteString.copyFromUtf8(steps));
+        return new EnvelopeSigner(ServiceHarness.groupId(), who).sign(1, 1, Collections.nCopies(operations, operation));
+    }
+
+    private static List<String> texts(List<Reply> replies) {
+        return replies.stream()
+                .map(reply -> reply.is(HostStatus.AHEAD) ? "ahead" : reply.text())
+                .toList();
+    }
+
+    @Test
+    void whatExceedsAClientsShareWaitsForTheNextBatchWithoutATrace() {
+        ByteString envelope = envelope(ALICE, 6, QUARTER);
+
+        assertEquals(List.of("1", "2", "3", "ahead", "ahead", "ahead"), texts(harness.order(envelope)));
+        assertEquals(List.of("1", "2", "3", "4", "5", "6"), texts(harness.order(envelope)));
+    }
+
+    @Test
+    void oneClientsWorkTakesNothingFromAnothers() {
+        List<Reply> replies = harness.orderTogether(List.of(envelope(ALICE, 4, QUARTER), envelope(BOB, 3, QUARTER)));
+
+        assertEquals(List.of("1", "2", "3", "ahead", "4", "5", "6"), texts(replies));
+    }
+
+    @Test
+    void aCommandThatNoBatchCanAffordIsRefusedForGood() {
+        assertTrue(harness.order(envelope(ALICE, 1, MORE_THAN_A_SHARE)).get(0).is(HostStatus.TOO_MUCH_WORK));
+        assertEquals("1", harness.execute(BOB, 1, ByteString.copyFromUtf8("0")).text());
+    }
+
+    /** Both cost every replica time, and what is published is signed and sent as well. */
+    @Test
+    void whatIsEmittedAndPublishedIsWork() {
+        for (String what : List.of("emit", "publish")) {
+            int fit = 0;
+            ByteString command = ByteString.copyFromUtf8(what);
+            List<Reply> replies =
+                    harness.order(new EnvelopeSigner(ServiceHarness.groupId(), ServiceHarness.identity(what))
+                            .sign(1, 1, Collections.nCopies(1_000, new RequestedOperation(1, command))));
+            for (Reply reply : replies) {
+                fit += reply.isDone() ? 1 : 0;
+            }
+            assertTrue(fit > 0 && fit < 1_000, what + ": " + fit);
+        }
+    }
+
+    /** Else one envelope of such commands keeps a replica busy for hours. */
+    @Test
+    void aCommandThatOverflowsTheStackTakesAllThatIsLeftOfItsClientsShare() {
+        RequestedOperation overflow = new RequestedOperation(1, ByteString.copyFromUtf8("overflow"));
+        ByteString envelope =
+                new EnvelopeSigner(ServiceHarness.groupId(), ALICE).sign(1, 1, List.of(overflow, overflow));
+
+        List<Reply> replies = harness.order(envelope);
+
+        assertTrue(
+                replies.get(0).is(HostStatus.SERVICE_FAILED) && replies.get(1).is(HostStatus.AHEAD));
+    }
+
+    @Test
+    void allClientsTogetherAreBoundedAsWell() {
+        int clients = (int) (WorkShares.BATCH_STEPS_MAX / WorkShares.CLIENT_STEPS_MAX) + 2;
+        List<ByteString> envelopes = IntStream.range(0, clients)
+                .mapToObj(i -> envelope(ServiceHarness.identity("client " + i), 3, QUARTER))
+                .toList();
+
+        long ahead = harness.orderTogether(envelopes).stream()
+                .filter(reply -> reply.is(HostStatus.AHEAD))
+                .count();
+
+        assertEquals(0, ahead); // three quarters of all shares fit
+        assertTrue(harness
+                .orderTogether(IntStream.range(0, 2 * clients)
+                        .mapToObj(i -> envelope(ServiceHarness.identity("another " + i), 3, QUARTER))
+                        .toList())
+                .stream()
+                .anyMatch(reply -> reply.is(HostStatus.AHEAD)));
+    }
+}

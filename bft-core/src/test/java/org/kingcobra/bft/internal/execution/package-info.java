@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bft.internal.execution;
+
+import org.jspecify.annotations.NullMarked;

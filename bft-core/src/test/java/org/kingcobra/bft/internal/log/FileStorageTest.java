@@ -1,0 +1,231 @@
+package org.kingcobra.bft.internal.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.kingcobra.bft.internal.log.Entries.accepted;
+import static org.kingcobra.bft.internal.log.Entries.decided;
+import static org.kingcobra.bft.internal.log.Entries.snapshot;
+import static org.kingcobra.bft.internal.log.Entries.wrote;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.log.Recovered.Damage;
+import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.order.LogRecord;
+
+/** A replica's log on real files, and what may become of those. */
+class FileStorageTest {
+    private static final ByteString KILOBYTE = ByteString.copyFrom(new byte[1_024]);
+    private static final LogSettings SETTINGS = new LogSettings(Entries.SETTINGS.owner(), 7, 1 << 20);
+
+    @TempDir
+    Path above;
+
+    private Path folder;
+    private FileStorage storage;
+    private ReplicaLog log;
+
+    @BeforeEach
+    void open() throws IOException {
+        folder = above.resolve("group").resolve("replica-2");
+        storage = FileStorage.open(folder);
+        log = ReplicaLog.open(storage, SETTINGS).log();
+        assertEquals(Outcome.WRITTEN, log.beginLife(FirstBoot.FIRST_LIFE, Durability.DURABLE));
+        sync();
+    }
+
+    @AfterEach
+    void close() {
+        storage.close();
+    }
+
+    private static void sync(FileStorage storage) {
+        CompletableFuture<Boolean> synced = new CompletableFuture<>();
+        storage.sync(() -> synced.complete(true), synced::completeExceptionally);
+        synced.join();
+    }
+
+    private void sync() {
+        long position = log.beginSync();
+        sync(storage);
+        log.synced(position);
+    }
+
+    private void append(LogRecord... entries) {
+        for (LogRecord entry : entries) {
+            assertEquals(Outcome.WRITTEN, log.append(entry));
+        }
+    }
+
+    private Recovered reopen() throws IOException {
+        storage.close();
+        storage = FileStorage.open(folder);
+        ReplicaLog.Opened opened = ReplicaLog.open(storage, SETTINGS);
+        log = opened.log();
+        return opened.recovered();
+    }
+
+    private Path file(String word) {
+        return folder.resolve(
+                LogFiles.name(word, LogFiles.numbers(storage, word).last()));
+    }
+
+    @Test
+    void whatWasAppendedIsThereWhenTheFolderIsOpenedAgain() throws IOException {
+        append(wrote(1), accepted(1), decided(1));
+        sync();
+        append(wrote(2)); // closing writes what no sync has covered
+        Recovered recovered = reopen();
+        assertEquals(Damage.NOTHING, recovered.damage());
+        assertEquals(List.of(wrote(1), accepted(1), decided(1), wrote(2)), recovered.records());
+    }
+
+    @Test
+    void theLogGoesOnOverManyStartsAndCheckpoints() throws IOException {
+        for (long sequence = 1; sequence <= 40; sequence++) {
+            append(wrote(sequence), decided(sequence));
+            sync();
+            if (sequence % 10 == 0) {
+                assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(sequence)));
+                Recovered recovered = reopen();
+                assertTrue(recovered.damage().isComplete(), recovered.reason());
+                assertTrue(recovered.records().contains(decided(sequence)));
+                assertEquals(sequence, recovered.snapshot().orElseThrow().sequence());
+                sync();
+                sync();
+            }
+        }
+        assertTrue(
+                LogFiles.numbers(storage, LogFiles.SNAPSHOT).size() <= 3,
+                () -> storage.files().toString());
+    }
+
+    @Test
+    void zerosAheadOfTheEndAreNoDamage() throws IOException {
+        for (long sequence = 1; sequence <= 5; sequence++) {
+            append(wrote(sequence));
+            sync();
+        }
+        sync();
+        Path segment = file(LogFiles.SEGMENT);
+        long allocated = Files.size(segment);
+        assertTrue(allocated > storage.read(segment.getFileName().toString()).size(), "expected zeros ahead");
+        byte[] asAfterACrash = Files.readAllBytes(segment);
+        storage.close();
+        assertTrue(Files.size(segment) < allocated, "expected closing to cut the zeros off");
+        Files.write(segment, asAfterACrash);
+        Recovered recovered = reopen();
+        assertEquals(Damage.NOTHING, recovered.damage());
+        assertEquals(5, recovered.records().size());
+    }
+
+    @Test
+    void aTornTailThatWasNeverSyncedIsCut() throws IOException {
+        append(wrote(1));
+        sync();
+        append(wrote(2));
+        storage.close();
+        truncate(file(LogFiles.SEGMENT), 5);
+        Recovered recovered = reopen();
+        assertEquals(Damage.TORN_TAIL, recovered.damage());
+        assertEquals(List.of(wrote(1)), recovered.records());
+    }
+
+    @Test
+    void aSyncedEndThatIsCutOffIsDamage() throws IOException {
+        append(wrote(1), wrote(2));
+        sync();
+        storage.close();
+        truncate(file(LogFiles.SEGMENT), 5);
+        assertEquals(Damage.DAMAGED, reopen().damage());
+    }
+
+    private static void truncate(Path file, int lost) throws IOException {
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.setLength(bytes.length() - lost);
+        }
+    }
+
+    @Test
+    void aFlippedBitIsDamage() throws IOException {
+        append(wrote(1), wrote(2));
+        sync();
+        storage.close();
+        Path segment = file(LogFiles.SEGMENT);
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[bytes.length / 2] ^= 4;
+        Files.write(segment, bytes);
+        assertEquals(Damage.DAMAGED, reopen().damage());
+    }
+
+    @Test
+    void aMissingFileIsDamage() throws IOException {
+        append(wrote(1));
+        sync();
+        storage.close();
+        Files.delete(file(LogFiles.SEGMENT));
+        assertEquals(Damage.DAMAGED, reopen().damage());
+    }
+
+    @Test
+    void filesOfAnotherReplicaAreNotTakenForItsOwn() throws IOException {
+        append(wrote(1));
+        sync();
+        LogSettings other = new LogSettings(ByteString.copyFromUtf8("replica 3"), 8, SETTINGS.segmentBytes());
+        Recovered recovered = ReplicaLog.open(storage, other).recovered();
+        assertEquals(Damage.DAMAGED, recovered.damage());
+        assertEquals(List.of(), recovered.records());
+    }
+
+    @Test
+    void aFolderHasOneReplicaAtATime() {
+        IOException refused = assertThrows(IOException.class, () -> FileStorage.open(folder));
+        assertTrue(String.valueOf(refused.getMessage()).contains(folder.toString()), refused.getMessage());
+    }
+
+    @Test
+    void aDiskWithoutRoomRefusesAtOnceAndTakesMoreWhenSomethingWasDeleted() throws IOException {
+        try (FileStorage small = FileStorage.open(above.resolve("small"), 10 * 1_024)) {
+            for (int i = 0; i < 10; i++) {
+                assertEquals(Outcome.WRITTEN, small.append("file-" + i, KILOBYTE));
+            }
+            assertEquals(Outcome.NO_SPACE, small.append("file-10", KILOBYTE));
+            assertEquals(10, small.files().size());
+            sync(small);
+            assertEquals(Outcome.NO_SPACE, small.append("file-1", KILOBYTE));
+            small.delete("file-0");
+            assertEquals(Outcome.WRITTEN, small.append("file-1", KILOBYTE));
+            assertEquals(2 * KILOBYTE.size(), small.read("file-1").size());
+        }
+    }
+
+    @Test
+    void nothingIsWrittenAfterTheDeviceHasFailed() throws IOException {
+        Path full = Path.of("/dev/full"); // a device that refuses every write
+        assumeTrue(Files.exists(full), "there is no " + full);
+        Files.createSymbolicLink(folder.resolve("broken"), full);
+        assertEquals(Outcome.WRITTEN, storage.append("broken", KILOBYTE));
+        CompletionException failed = assertThrows(CompletionException.class, () -> sync(storage));
+        assertTrue(failed.getCause() instanceof IOException, failed::toString);
+        assertEquals(Outcome.FAILED, storage.append("whole", KILOBYTE));
+        assertThrows(CompletionException.class, () -> sync(storage));
+        storage.close();
+        try (FileStorage again = FileStorage.open(folder)) {
+            assertEquals(Set.of(), Set.copyOf(again.files().tailSet("whole")));
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package org.kingcobra.bft.internal.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What was confirmed as synced is there after {@code kill -9}, whenever that comes. */
+class KilledProcessIT {
+    private static final int KILLS = Boolean.getBoolean("kingcobra.nightly") ? 50 : 8;
+    private static final int LINES_MAX = 300;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void whatWasConfirmedIsThereAfterEachOfFiftyKills() throws Exception {
+        long confirmed = 0;
+        for (int kill = 0; kill < KILLS; kill++) {
+            confirmed = logUntilKilled(confirmed);
+        }
+        assertTrue(confirmed > KILLS, "expected a log that grows, it ends at " + confirmed);
+        try (FileStorage storage = FileStorage.open(folder)) {
+            Recovered recovered = LoggingProcess.open(storage, 1).recovered();
+            assertTrue(LoggingProcess.lastOf(recovered) >= confirmed, () -> "lost some of " + recovered.reason());
+        }
+    }
+
+    private long logUntilKilled(long confirmedBefore) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Xmx128m",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        LoggingProcess.class.getName(),
+                        folder.toString())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (BufferedReader said = process.inputReader()) {
+            String found = said.readLine();
+            assertTrue(found != null, "expected a process that finds its log whole; its error output says more");
+            assertTrue(Long.parseLong(found) >= confirmedBefore, found + " of " + confirmedBefore);
+            for (int line = ThreadLocalRandom.current().nextInt(LINES_MAX); line > 0; line--) {
+                said.readLine();
+            }
+            process.toHandle().destroyForcibly(); // which leaves what it said to be read
+            long confirmed = Long.parseLong(found);
+            for (String line = said.readLine(); line != null; line = said.readLine()) {
+                confirmed = line.isEmpty() ? confirmed : Math.max(confirmed, Long.parseLong(line));
+            }
+            assertEquals(128 + 9, process.waitFor(), "expected the process to be killed and not to end by itself");
+            return confirmed;
+        }
+    }
+}

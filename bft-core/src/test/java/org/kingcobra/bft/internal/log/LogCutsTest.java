@@ -1,0 +1,228 @@
+package org.kingcobra.bft.internal.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.log.Entries.batch;
+import static org.kingcobra.bft.internal.log.Entries.entered;
+import static org.kingcobra.bft.internal.log.Entries.led;
+import static org.kingcobra.bft.internal.log.Entries.snapshot;
+import static org.kingcobra.bft.internal.log.Entries.stopped;
+import static org.kingcobra.bft.internal.log.Entries.wrote;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.log.Recovered.Damage;
+import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.wire.CutProto;
+import org.kingcobra.bft.internal.wire.SegmentProto;
+
+/** Snapshots, and the log that is cut for them. */
+class LogCutsTest extends LogScene {
+    @Test
+    void theLogIsCutBehindTheOlderOfTwoSnapshotsAndKeepsTheNewestStopAndLead() {
+        live();
+        append(stopped(1), led(1), entered(1), stopped(2), led(2), entered(2));
+        grow(1, 40);
+        Recovered recovered = recover();
+        assertEquals(Damage.NOTHING, recovered.damage());
+        assertEquals(Optional.of(snapshot(40)), recovered.snapshot());
+        assertTrue(recovered.records().containsAll(List.of(stopped(2), led(2), entered(2), wrote(31), wrote(40))));
+        assertFalse(recovered.records().contains(stopped(1)));
+        assertFalse(recovered.records().contains(wrote(10)));
+        assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
+        storage.flipBit(last(LogFiles.SNAPSHOT), 60);
+        assertEquals(Optional.of(snapshot(30)), recover().snapshot());
+        assertEquals(Damage.NOTHING, recover().damage());
+    }
+
+    /** With a checkpoint every ten sequences. */
+    @Test
+    void aLogThatWasCutSaysForWhichCheckpointSoThatNoOlderStateIsGoneOnFrom() {
+        live();
+        grow(1, 19);
+        assertEquals(Cut.NONE, recover().cut());
+        grow(20, 40);
+        Recovered recovered = recover();
+        assertEquals(Cut.at(snapshot(30).checkpoint()), recovered.cut());
+        assertTrue(recovered.cut().isCoveredBy(snapshot(30).checkpoint()));
+        assertTrue(recovered.cut().isCoveredBy(snapshot(40).checkpoint()));
+        assertFalse(recovered.cut().isCoveredBy(snapshot(20).checkpoint()));
+        assertFalse(new Cut(30, batch(29).digest()).isCoveredBy(snapshot(30).checkpoint()));
+        grow(41, 49);
+        assertEquals(Cut.at(snapshot(30).checkpoint()), recover().cut());
+    }
+
+    @Test
+    void aCutForWhichThereIsNoRoomHasNotHappened() {
+        live();
+        grow(1, 10);
+        append(led(5), wrote(11));
+        LongStream.range(0, 20).forEach(membership -> append(led(new Slot(membership, 9, 0))));
+        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(20)));
+        syncAll();
+        append(wrote(21));
+        storage.hasRoomFor(storage.read(last(LogFiles.SNAPSHOT)).size()); // a segment's first frame is longer
+        assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(1, 30)));
+        storage.hasRoomFor(Long.MAX_VALUE);
+        LongStream.rangeClosed(22, 32).forEach(sequence -> append(wrote(sequence))); // in further segments
+        Recovered recovered = recover();
+        assertEquals(Cut.at(snapshot(10).checkpoint()), recovered.cut());
+        assertTrue(recovered.records().containsAll(List.of(led(9), wrote(11), wrote(21), wrote(22))));
+    }
+
+    @Test
+    void aNewLifeHasNothingThatWasCut() {
+        live();
+        grow(1, 40);
+        assertEquals(Outcome.WRITTEN, log.beginLife(ByteString.copyFromUtf8("second life"), Durability.ASYNC));
+        syncAll();
+        assertEquals(Cut.NONE, recover().cut());
+        assertEquals(
+                Optional.of(new LoggedIncarnation(ByteString.copyFromUtf8("second life"), false)),
+                recover().life());
+    }
+
+    /** Else a disk that has room for three snapshots would have none for the state with which the new life goes on. */
+    @Test
+    void aNewLifeKeepsTheNewestSnapshotOfTheOneBeforeAlone() {
+        live();
+        grow(1, 40);
+        storage.truncate(last(LogFiles.SEGMENT), 10);
+        assertEquals(Damage.DAMAGED, recover().damage());
+        assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
+        live();
+        assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size(), "until the life is on disk");
+        syncAll();
+        assertEquals(Set.of(40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
+        assertEquals(Optional.of(snapshot(40)), recover().snapshot());
+    }
+
+    @Test
+    void aPromiseIsKeptUntilTheLogIsCutForACheckpointOfALaterMembership() {
+        live();
+        LogRecord inFirst = led(new Slot(0, 3, 0));
+        LogRecord inSecond = led(new Slot(1, 0, 0));
+        append(inFirst, inSecond);
+        grow(1, 40);
+        assertTrue(recover().records().containsAll(List.of(inFirst, inSecond)));
+        for (long sequence = 41; sequence <= 43; sequence++) {
+            append(wrote(sequence));
+            assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(1, sequence)));
+            syncAll();
+        }
+        assertFalse(recover().records().contains(inFirst));
+        assertTrue(recover().records().contains(inSecond));
+    }
+
+    @Test
+    void aSegmentWhoseCutNamesNoDigestIsNone() {
+        ByteString header = SegmentProto.newBuilder()
+                .setCut(CutProto.newBuilder().setSequence(3).setState(ByteString.copyFromUtf8("short")))
+                .build()
+                .toByteString();
+        assertEquals(Optional.empty(), SegmentHeader.decode(header));
+        assertEquals(Optional.empty(), SegmentHeader.decode(ByteString.copyFromUtf8("no header")));
+    }
+
+    @Test
+    void segmentsAreDeletedOnlyOnceTheSnapshotIsOnDisk() {
+        live();
+        LongStream.rangeClosed(1, 20).forEach(sequence -> append(wrote(sequence)));
+        log.checkpoint(snapshot(10));
+        log.checkpoint(snapshot(20));
+        storage.crash(100);
+        storage.delete(SnapshotFiles.name(20));
+        storage.delete(SnapshotFiles.name(10));
+        assertEquals(20, recover().records().size());
+    }
+
+    @Test
+    void whatACrashHasKeptFromBeingDeletedGoesAtTheNextStart() {
+        live();
+        grow(1, 39);
+        append(wrote(40));
+        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(40)));
+        storage.crash(100); // all of it is on disk, and what it replaces is as well
+        int segments = LogFiles.numbers(storage, LogFiles.SEGMENT).size();
+        assertEquals(3, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
+        Recovered recovered = recover();
+        syncAll();
+        assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
+        assertTrue(LogFiles.numbers(storage, LogFiles.SEGMENT).size() < segments, segments + " segments stay");
+        assertEquals(recovered.records(), recover().records());
+    }
+
+    /** Else a replica that fell behind could never take over a state, and a log would grow until the disk is full. */
+    @Test
+    void aDiskWithRoomForTwoSnapshotsTakesAThird() {
+        live();
+        grow(1, 40);
+        assertEquals(Set.of(30L, 40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
+        storage.hasRoomFor(10);
+        assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(50)));
+        syncAll();
+        assertEquals(Set.of(40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
+        storage.hasRoomFor(Long.MAX_VALUE);
+        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(50)));
+        syncAll();
+        assertEquals(Optional.of(snapshot(50)), recover().snapshot());
+    }
+
+    /** Else a replica would wait for room that it has itself, and never come to the next checkpoint. */
+    @Test
+    void whereThereIsNoRoomForARecordWhatLeadsToTheNewestSnapshotGoes() {
+        live();
+        grow(1, 45);
+        storage.hasRoomFor(10);
+        assertEquals(Outcome.NO_SPACE, log.append(wrote(46)));
+        syncAll();
+        assertEquals(Set.of(40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
+        storage.hasRoomFor(Long.MAX_VALUE);
+        append(wrote(46));
+        syncAll();
+        Recovered recovered = recover();
+        assertEquals(Damage.NOTHING, recovered.damage());
+        assertTrue(recovered.records().containsAll(List.of(wrote(41), wrote(46))));
+    }
+
+    /** Else the log would take the room that the next snapshot needs, and take more of it each time. */
+    @Test
+    void whereThereIsNoRoomForASnapshotTheLogIsCutForTheOneBefore() {
+        live();
+        grow(1, 49);
+        append(wrote(50));
+        assertTrue(recover().records().contains(wrote(31)), "what leads from 30 to 40");
+        syncAll();
+        storage.hasRoomFor(10_000);
+        ByteString large = ByteString.copyFrom(new byte[10_000]);
+        assertEquals(
+                Outcome.NO_SPACE,
+                log.checkpoint(new Recovered.Snapshot(snapshot(50).checkpoint(), Entries.state(large))));
+        syncAll();
+        Recovered recovered = recover();
+        assertFalse(recovered.records().contains(wrote(31)));
+        assertTrue(recovered.records().contains(wrote(41)));
+        assertEquals(Optional.of(snapshot(40)), recovered.snapshot());
+        assertEquals(Damage.NOTHING, recovered.damage());
+    }
+
+    /** Else it would stay for ever, and take the room of those to come. */
+    @Test
+    void aSnapshotThatACrashHasTornGoesAtTheNextStart() {
+        live();
+        grow(1, 20);
+        append(wrote(21));
+        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(21)));
+        storage.truncate(SnapshotFiles.name(21), 10);
+        assertEquals(Optional.of(snapshot(20)), recover().snapshot());
+        assertFalse(LogFiles.numbers(storage, LogFiles.SNAPSHOT).contains(21L));
+    }
+}

@@ -1,0 +1,119 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.Scene.ONE;
+import static org.kingcobra.bft.internal.order.Scene.TWO;
+import static org.kingcobra.bft.internal.order.Scene.vote;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.internal.order.Evidence.Equivocation;
+import org.kingcobra.bft.internal.order.Evidence.ForgedEnvelope;
+
+class EvidenceTest {
+    private static final Batch FORGED = Scene.batch("true", "forged");
+
+    @ParameterizedTest
+    @EnumSource(SignedKind.class)
+    void onlyWhatIsSignedOnceASlotCanBeSignedOnceTooOften(SignedKind kind) {
+        boolean isOnce = kind == SignedKind.PROPOSE || kind == SignedKind.WRITE || kind == SignedKind.ACCEPT;
+        Equivocation twice = new Equivocation(vote(2, kind, 0, 1, ONE), vote(2, kind, 0, 1, TWO));
+        assertEquals(isOnce, twice.isSigned(MEMBERSHIP));
+        assertEquals(2, twice.accused());
+    }
+
+    @Test
+    void twoVotesThatDoNotContradictEachOtherProveNothing() {
+        Vote first = vote(2, SignedKind.WRITE, 0, 1, ONE);
+        assertFalse(new Equivocation(first, first).isSigned(MEMBERSHIP));
+        assertFalse(new Equivocation(first, vote(2, SignedKind.ACCEPT, 0, 1, TWO)).isSigned(MEMBERSHIP));
+        assertFalse(new Equivocation(first, vote(2, SignedKind.WRITE, 1, 1, TWO)).isSigned(MEMBERSHIP));
+        assertFalse(new Equivocation(first, vote(2, SignedKind.WRITE, 0, 2, TWO)).isSigned(MEMBERSHIP));
+        assertFalse(new Equivocation(first, vote(1, SignedKind.WRITE, 0, 1, TWO)).isSigned(MEMBERSHIP));
+    }
+
+    @Test
+    void whatAnotherHasSignedProvesNothing() {
+        Vote first = vote(2, SignedKind.WRITE, 0, 1, ONE);
+        Vote second = vote(2, SignedKind.WRITE, 0, 1, TWO);
+        assertFalse(new Equivocation(first, by(second, 1)).isSigned(MEMBERSHIP));
+        assertFalse(new Equivocation(by(first, 1), second).isSigned(MEMBERSHIP));
+        assertTrue(new Equivocation(first, second).isSigned(MEMBERSHIP.numbered(7)), "of whichever membership");
+    }
+
+    /** The vote under another's signature. */
+    private static Vote by(Vote vote, int forger) {
+        Vote forged = vote(forger, vote.kind(), vote.slot(), vote.digest());
+        return new Vote(vote.kind(), vote.slot(), vote.digest(), vote.replica(), forged.signature());
+    }
+
+    /** Replica 1, for which a quorum has written the first batch. */
+    private static Scene certified() {
+        Scene scene = Scene.of(1);
+        scene.hear(0, Scene.propose(0, 1, ONE));
+        scene.hear(0, Scene.cast(0, SignedKind.WRITE, 0, 1, ONE));
+        assertEquals(List.of("ACCEPT 0.1"), Scene.said(scene.hear(2, Scene.cast(2, SignedKind.WRITE, 0, 1, ONE))));
+        return scene;
+    }
+
+    private static long reports(Scene scene, int from, Vote vote) {
+        return Scene.count(scene.hear(from, new Message.Cast(vote)), Effect.Report.class);
+    }
+
+    @Test
+    void aVoteThatNobodyNeededConvictsWhoVotesOtherwiseAsWell() {
+        Vote unneeded = vote(3, SignedKind.WRITE, 0, 1, ONE);
+        Vote other = vote(3, SignedKind.WRITE, 0, 1, TWO);
+        Scene scene = certified();
+        assertEquals(0, reports(scene, 3, unneeded));
+        assertEquals(1, reports(scene, 3, other));
+        scene = certified();
+        assertEquals(0, reports(scene, 3, other));
+        assertEquals(1, reports(scene, 3, unneeded), "in whichever order");
+    }
+
+    @Test
+    void aVoteThatWasNotVerifiedConvictsNobodyWhoHasNotSignedIt() {
+        Vote other = vote(3, SignedKind.WRITE, 0, 1, TWO);
+        Scene scene = certified();
+        assertEquals(0, reports(scene, 3, by(vote(3, SignedKind.WRITE, 0, 1, ONE), 2)));
+        assertEquals(0, reports(scene, 3, other));
+        scene = certified();
+        assertEquals(0, reports(scene, 3, vote(3, SignedKind.WRITE, 0, 1, ONE)));
+        assertEquals(0, reports(scene, 2, by(vote(3, SignedKind.WRITE, 0, 1, ONE), 2)));
+        assertEquals(1, reports(scene, 3, other), "and nobody else hides what it has signed");
+    }
+
+    @Test
+    void aForgedEnvelopeIsOfTheVeryBatchThatWasProposed() {
+        Vote proposal = vote(0, SignedKind.PROPOSE, 0, 1, FORGED);
+        assertTrue(new ForgedEnvelope(proposal, FORGED, 1).isSigned(MEMBERSHIP));
+        assertTrue(new ForgedEnvelope(proposal, FORGED, 0).isSigned(MEMBERSHIP.numbered(3)));
+        assertEquals(0, new ForgedEnvelope(proposal, FORGED, 1).accused());
+        assertFalse(new ForgedEnvelope(proposal, FORGED, -1).isSigned(MEMBERSHIP));
+        assertFalse(new ForgedEnvelope(proposal, FORGED, 2).isSigned(MEMBERSHIP));
+        assertFalse(new ForgedEnvelope(proposal, ONE, 0).isSigned(MEMBERSHIP));
+        assertFalse(new ForgedEnvelope(vote(0, SignedKind.WRITE, 0, 1, FORGED), FORGED, 1).isSigned(MEMBERSHIP));
+        assertFalse(new ForgedEnvelope(by(proposal, 2), FORGED, 1).isSigned(MEMBERSHIP));
+    }
+
+    @Test
+    void evidenceIsTheSameAfterItWasBytes() {
+        Vote proposal = vote(0, SignedKind.PROPOSE, 0, 1, FORGED);
+        Vote first = vote(2, SignedKind.WRITE, 0, 1, ONE);
+        for (Evidence evidence : List.of(
+                new ForgedEnvelope(proposal, FORGED, 1),
+                new Equivocation(first, vote(2, SignedKind.WRITE, 0, 1, TWO)))) {
+            assertEquals(Optional.of(evidence), EvidenceCodec.decode(EvidenceCodec.encode(evidence)));
+        }
+        assertEquals(Optional.empty(), EvidenceCodec.decode(ByteString.EMPTY));
+        assertEquals(Optional.empty(), EvidenceCodec.decode(ByteString.copyFromUtf8("no evidence")));
+    }
+}

@@ -1,0 +1,27 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.Scene.ONE;
+import static org.kingcobra.bft.internal.order.Scene.TWO;
+import static org.kingcobra.bft.internal.order.Scene.vote;
+
+import org.junit.jupiter.api.Test;
+
+class MembershipTest {
+    @Test
+    void aSignatureIsForOneSlotAndOneValueAlthoughItWasJustVerified() {
+        Vote signed = vote(2, SignedKind.WRITE, 0, 1, ONE);
+        assertTrue(MEMBERSHIP.verifies(signed));
+        assertFalse(MEMBERSHIP.verifies(moved(signed, new Slot(0, 1, 1), ONE)));
+        assertTrue(MEMBERSHIP.verifies(signed));
+        assertFalse(MEMBERSHIP.verifies(moved(signed, new Slot(0, 0, 9), ONE))); // which shares its place
+        assertTrue(MEMBERSHIP.verifies(signed));
+        assertFalse(MEMBERSHIP.verifies(moved(signed, signed.slot(), TWO)));
+    }
+
+    private static Vote moved(Vote vote, Slot slot, Batch batch) {
+        return new Vote(vote.kind(), slot, batch.digest(), vote.replica(), vote.signature());
+    }
+}

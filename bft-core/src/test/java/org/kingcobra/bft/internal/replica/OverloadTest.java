@@ -1,0 +1,89 @@
+package org.kingcobra.bft.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.order.Admission;
+import org.kingcobra.bft.internal.order.Admission.Outcome;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.Identity;
+
+/** Clients want more than the group can do, and nobody is faulty. */
+class OverloadTest {
+    /** Two batches of four under way, and 30 ms from a proposal to its decision: some 260 envelopes a second. */
+    private static final OrderSettings SLOW = new OrderSettings(2, 4, 4, 1 << 16, 1 << 12, 500_000, 100_000, 200_000);
+
+    private static final long MESSAGE_MICROS = 10_000;
+    private static final int CLIENTS = 100;
+    private static final int ROUNDS = 600;
+    private static final int WANTED_PER_ROUND = 10;
+
+    private final Bench bench = new Bench(4, SLOW);
+    private final List<Identity> clients = IntStream.range(0, CLIENTS)
+            .mapToObj(number -> Identities.wellKnown("client " + number))
+            .toList();
+    private final EnumMap<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
+
+    @Test
+    void aBacklogCostsNoCorrectLeaderItsRegency() {
+        for (int seat = 0; seat < 4; seat++) {
+            bench.seat(seat).start(Durability.MEMORY);
+        }
+        bench.delayMicros = MESSAGE_MICROS;
+        int wanted = 0;
+        for (int round = 0; round < ROUNDS; round++) {
+            List<ByteString> envelopes = new ArrayList<>();
+            for (int i = 0; i < WANTED_PER_ROUND; i++, wanted++) {
+                envelopes.add(bench.envelope(clients.get(wanted % CLIENTS), 1 + wanted / CLIENTS));
+            }
+            for (int seat = 0; seat < 4; seat++) {
+                Collections.rotate(envelopes, 1); // where there is room for some, each replica takes others
+                submit(bench.seat(seat).node(), envelopes);
+            }
+            bench.pass(10_000);
+        }
+        for (int seat = 0; seat < 4; seat++) {
+            assertEquals(0, bench.seat(seat).node().regency().regency(), "of replica " + seat + ", " + outcomes);
+        }
+        assertTrue(outcomes.getOrDefault(Outcome.BUSY, 0) > 4 * wanted / 2, "said at once: " + outcomes);
+        assertTrue(
+                bench.seat(0).sequence() > ROUNDS / 6,
+                "at full speed: " + bench.seat(0).sequence());
+    }
+
+    @Test
+    void aMachineThatStandsStillForAWhileCostsNoCorrectLeaderItsRegency() {
+        for (int seat = 0; seat < 4; seat++) {
+            bench.seat(seat).start(Durability.MEMORY);
+        }
+        bench.delayMicros = MESSAGE_MICROS;
+        bench.pass(SLOW.leaderTimeoutMicros());
+        for (long operation = 1; operation <= 10; operation++) {
+            bench.submit(bench.envelope(clients.get(0), operation));
+            bench.pass(MESSAGE_MICROS);
+            bench.standStill(3 * SLOW.leaderTimeoutMicros());
+        }
+        bench.pass(SLOW.leaderTimeoutMicros());
+        for (int seat = 0; seat < 4; seat++) {
+            assertEquals(0, bench.seat(seat).node().regency().regency());
+            assertEquals(0, bench.seat(seat).node().holdings().pendingEnvelopes());
+        }
+    }
+
+    private void submit(ReplicaNode node, List<ByteString> envelopes) {
+        for (ByteString envelope : envelopes) {
+            Admission admission = node.submit(envelope, bench.nowMicros());
+            outcomes.merge(admission.outcome(), 1, Integer::sum);
+        }
+        node.settle(bench.nowMicros());
+    }
+}

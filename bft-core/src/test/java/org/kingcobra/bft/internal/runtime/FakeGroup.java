@@ -1,0 +1,112 @@
+package org.kingcobra.bft.internal.runtime;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Limits;
+
+/** Four replicas that do what a test says, in the calling thread, and a timer that it winds by hand. */
+final class FakeGroup implements GroupAccess {
+    final List<byte[]> submitted = new ArrayList<>();
+    final List<Runnable> timers = new ArrayList<>();
+    final List<ReplySink> sinks = new ArrayList<>();
+    Executor listeners = MoreExecutors.directExecutor();
+    long eventBytesMax = 64L << 20;
+    boolean detached;
+    long fresh = 1;
+
+    /** The envelopes that were handed to the group so far. */
+    List<Envelope> envelopes() {
+        EnvelopeCheck check = new EnvelopeCheck(genesis().groupId(), Ed25519.fastest());
+        return submitted.stream()
+                .map(bytes ->
+                        check.check(ByteString.copyFrom(bytes)).toOptional().orElseThrow())
+                .toList();
+    }
+
+    @Override
+    public Genesis genesis() {
+        return Replies.GENESIS;
+    }
+
+    @Override
+    public void submitToAll(ByteString envelope) {
+        submitted.add(envelope.toByteArray());
+    }
+
+    @Override
+    public long freshOperation() {
+        return fresh;
+    }
+
+    @Override
+    public HeapShares.PayloadLimit payloadLimit() {
+        return new HeapShares.PayloadLimit(Limits.ENVELOPE_BYTES_MAX / 2, "a test");
+    }
+
+    @Override
+    public Decoded<Verified> verify(SignedReply reply) {
+        return Replies.verify(reply);
+    }
+
+    @Override
+    public Executor workers() {
+        return MoreExecutors.directExecutor();
+    }
+
+    @Override
+    public Executor callbacks() {
+        return MoreExecutors.directExecutor();
+    }
+
+    @Override
+    public long pastBytesMax() {
+        return 1 << 20;
+    }
+
+    @Override
+    public long eventBytesMax() {
+        return eventBytesMax;
+    }
+
+    @Override
+    public Executor listeners() {
+        return listeners;
+    }
+
+    @Override
+    public void later(Runnable task, long delayNanos) {
+        timers.add(task);
+    }
+
+    @Override
+    public void subscribe(String topic, ReplySink sink) {
+        sinks.add(sink);
+    }
+
+    @Override
+    public void unsubscribe(String topic, ReplySink sink) {
+        sinks.remove(sink);
+    }
+
+    @Override
+    public List<ReplicaFault> reported() {
+        return List.of();
+    }
+
+    @Override
+    public void detach(GroupClient client) {
+        detached = true;
+    }
+}

@@ -1,0 +1,49 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaFault.Kind;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
+
+/** What a replica has signed can be held against it, and nothing else. */
+class FaultLogTest {
+    private static final ClientId ALICE = Identities.wellKnown("alice").id();
+    private static final ByteString NONSENSE = ByteString.copyFromUtf8("no answer at all");
+    private static final SignedReply HONEST = Replies.signed(1, 7, Replies.reply(ALICE, 1, "done"));
+
+    private final FaultLog faults = new FaultLog(ALICE, new FakeGroup());
+
+    @Test
+    void signedNonsenseConvincesStrangers() {
+        SignedReply signed = Replies.signed(1, 7, NONSENSE);
+        faults.judge(1, signed);
+        ReplicaFault fault = faults.list().get(0);
+        assertEquals(Kind.SIGNED_NONSENSE, fault.kind());
+        assertEquals(signed.toByteString(), fault.evidence());
+        assertEquals(
+                1,
+                SignedReplies.signerOfNonsense(signed, Replies.GENESIS, Ed25519.fastest())
+                        .orElseThrow());
+    }
+
+    @Test
+    void nobodyIsBlamedForWhatSomebodyElseHasMade() {
+        List<SignedReply> made = List.of(
+                Replies.forged(1, 7, NONSENSE),
+                HONEST.toBuilder().setLeaf(NONSENSE).build(),
+                HONEST.toBuilder().setAttestation(NONSENSE).build(),
+                Replies.signed(2, 7, NONSENSE)); // passed on by replica 1
+        made.forEach(reply -> faults.judge(1, reply));
+        assertEquals(List.of(), faults.list());
+        assertEquals(made.size() - 1, faults.unsigned());
+    }
+}

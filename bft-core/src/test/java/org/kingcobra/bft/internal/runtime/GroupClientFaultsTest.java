@@ -1,0 +1,81 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaFault.Kind;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.model.Identity;
+
+/** What a client notes of replicas that answer wrongly. */
+class GroupClientFaultsTest {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+
+    private final GroupClient client =
+            new GroupClient(new FakeGroup(), ClientOptions.DEFAULT, ALICE, new Room(64 << 20), 1);
+
+    @Test
+    void answersToSomebodyElseAreNotMine() {
+        CompletableFuture<Reply> reply = client.submit(1, ByteString.EMPTY);
+        for (int replica = 0; replica < 4; replica++) {
+            client.receive(
+                    replica,
+                    Replies.signed(
+                            replica,
+                            1,
+                            Replies.reply(Identities.wellKnown("bob").id(), 1, "his")));
+        }
+        assertFalse(reply.isDone());
+        client.receive(1, Replies.signed(1, 1, Replies.reply(ALICE.id(), 1, "mine")));
+        client.receive(2, Replies.signed(2, 1, Replies.reply(ALICE.id(), 1, "mine")));
+        assertEquals("mine", reply.join().text());
+        assertEquals(4, client.faults().size());
+        assertTrue(client.faults().stream().noneMatch(ReplicaFault::isProof), "he could have passed them on");
+    }
+
+    @Test
+    void aReplicaThatTalksNonsenseNeitherStopsNorFillsTheClient() {
+        CompletableFuture<Reply> reply = client.submit(1, ByteString.EMPTY);
+        client.receive(0, Replies.signed(0, 1, ByteString.copyFromUtf8("no leaf at all")));
+        client.receive(0, Replies.signed(0, 1, Replies.event("topic", 1, "an event")));
+        for (int i = 0; i < 1_000; i++) {
+            client.receive(0, Replies.signed(0, 1, Replies.reply(ALICE.id(), 1, "lie " + i)));
+            client.receive(0, Replies.signed(0, 1, Replies.reply(ALICE.id(), 1_000 + i, "lie " + i)));
+        }
+        client.receive(1, Replies.signed(1, 1, Replies.reply(ALICE.id(), 1, "truth")));
+        client.receive(2, Replies.signed(2, 1, Replies.reply(ALICE.id(), 1, "truth")));
+        assertEquals("truth", reply.join().text());
+        assertEquals(
+                Set.of(Kind.SIGNED_NONSENSE, Kind.ANSWERED_SOMETHING_ELSE, Kind.CONTRADICTS_ITS_BATCH),
+                client.faults().stream().map(ReplicaFault::kind).collect(Collectors.toSet()));
+        assertTrue(client.faults().size() <= FaultLog.FAULTS_OF_A_KIND_MAX + 1);
+        assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == 0));
+    }
+
+    @Test
+    void theFaultsOfOneReplicaAreBoundedAndDoNotCrowdOutThoseOfAnother() {
+        int lies = FaultLog.FAULTS_OF_A_KIND_MAX + 1;
+        for (int i = 1; i <= lies; i++) {
+            CompletableFuture<Reply> reply = client.submit(1, ByteString.EMPTY);
+            int liar = i == lies ? 3 : 0;
+            client.receive(liar, Replies.signed(liar, i, Replies.reply(ALICE.id(), i, "lie")));
+            client.receive(1, Replies.signed(1, i, Replies.reply(ALICE.id(), i, "truth")));
+            client.receive(2, Replies.signed(2, i, Replies.reply(ALICE.id(), i, "truth")));
+            assertEquals("truth", reply.join().text());
+        }
+        assertEquals(
+                1,
+                client.faults().stream().filter(fault -> fault.replica() == 3).count());
+        assertEquals(lies, client.faults().size());
+    }
+}

@@ -1,0 +1,64 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Reply;
+
+/** Replicas that crash and come back while clients work. */
+class RestartTest {
+    private static final int CRASHES = 8;
+    private static final int OPERATIONS_BETWEEN = 50;
+
+    @Test
+    void replicasThatCrashInTurnsComeBackAndNothingIsLostOrDoneTwice() {
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        List<CompletableFuture<Reply>> replies = new ArrayList<>();
+        try (ContractGroup contract = new ContractGroup(4, GroupOptions.DEFAULT);
+                Client client = contract.client()) {
+            for (int crash = 0; crash < CRASHES; crash++) {
+                int replica = random.nextInt(4);
+                load(client, replies);
+                contract.group.crash(replica);
+                load(client, replies);
+                contract.group.restart(replica);
+                load(client, replies);
+                awaitLevel(contract, "seed " + seed + ", crash " + crash + " of replica " + replica);
+            }
+            ContractGroup.awaitAll(replies);
+            replies.forEach(CompletableFuture::join);
+            ContractSupport.assertOneHistory(contract, replies.size());
+        }
+    }
+
+    private static void load(Client client, List<CompletableFuture<Reply>> replies) {
+        for (int i = 0; i < OPERATIONS_BETWEEN; i++) {
+            replies.add(client.submit(Chronicle.TAG, Chronicle.line("line " + replies.size())));
+        }
+    }
+
+    /** All four take part again, so that the next one may crash. */
+    private static void awaitLevel(ContractGroup contract, String during) {
+        Awaitility.await(during)
+                .atMost(ContractGroup.PATIENCE)
+                .until(() -> contract.running().stream()
+                        .allMatch(replica -> contract.group.status(replica).ready()));
+    }
+
+    @Test
+    void aReplicaThatRunsIsNotStartedAgain() {
+        try (ContractGroup contract = new ContractGroup(4, GroupOptions.DEFAULT)) {
+            assertThrows(IllegalStateException.class, () -> contract.group.restart(1));
+            assertEquals(4, contract.settled().size());
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.model.Identity;
+
+/** Unanswered operations are bounded in bytes: who submits more than there is room for waits. */
+class RoomTest {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+    private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[1_000]);
+    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withEnvelopes(1, 1);
+    private static final ClientOptions HASTY = PATIENT.withTimeouts(1, 1);
+
+    private final FakeGroup group = new FakeGroup();
+    private final Room room = new Room(3_000); // for two of them
+
+    private GroupClient client(ClientOptions options) {
+        return new GroupClient(group, options, ALICE, room, 1);
+    }
+
+    private static void answer(GroupClient client, long operation) {
+        for (int replica = 1; replica <= 2; replica++) {
+            client.receive(replica, Replies.signed(replica, operation, Replies.reply(ALICE.id(), operation, "done")));
+        }
+    }
+
+    @Test
+    void whoFindsNoRoomGoesOnAfterAnAnswer() throws InterruptedException {
+        GroupClient client = client(PATIENT);
+        List<CompletableFuture<Reply>> replies = new CopyOnWriteArrayList<>();
+        Thread producer = new Thread(() -> {
+            for (int i = 0; i < 4; i++) {
+                replies.add(client.submit(1, PAYLOAD));
+            }
+        });
+        producer.start();
+        for (int answered = 1; answered <= 4; answered++) {
+            int submitted = Math.min(4, answered + 1);
+            Awaitility.await().until(() -> replies.size() == submitted && isWaitingOrDone(producer));
+            answer(client, answered);
+        }
+        producer.join();
+        replies.forEach(reply -> assertEquals("done", reply.join().text()));
+    }
+
+    private static boolean isWaitingOrDone(Thread producer) {
+        return producer.getState() == Thread.State.TIMED_WAITING || !producer.isAlive();
+    }
+
+    @Test
+    void whoFindsNoRoomInTimeIsToldThatNothingWasSent() {
+        Client client = client(HASTY);
+        List<CompletableFuture<Reply>> sent =
+                new ArrayList<>(List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD)));
+        NotSentException told = assertThrows(NotSentException.class, () -> client.submit(1, PAYLOAD));
+        assertTrue(String.valueOf(told.getMessage()).endsWith("nothing was sent"));
+        client.close();
+        sent.add(client(HASTY).submit(1, PAYLOAD)); // a closed client's operations take no room
+        assertEquals(3, sent.size());
+    }
+
+    @Test
+    void whoIsInterruptedWhileThereIsNoRoomIsToldThatNothingWasSent() {
+        Client client = client(PATIENT);
+        List<CompletableFuture<Reply>> sent = List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD));
+        Thread.currentThread().interrupt();
+        assertThrows(NotSentException.class, () -> client.submit(1, PAYLOAD));
+        assertTrue(Thread.interrupted());
+        assertEquals(2, sent.size());
+    }
+
+    @Test
+    void whatIsLargerThanAllRoomGoesAlone() throws InterruptedException {
+        assertTrue(room.take(10_000, 0));
+        assertFalse(room.take(1, 0));
+        room.give(10_000);
+        assertTrue(room.take(1, 0));
+        assertFalse(room.take(10_000, 0));
+    }
+}

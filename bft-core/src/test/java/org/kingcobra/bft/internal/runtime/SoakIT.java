@@ -1,0 +1,46 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group with a small heap goes on for ever: what it keeps in memory does not grow with what it has executed. */
+class SoakIT {
+    private static final String HEAP = "-Xmx256m";
+
+    @ParameterizedTest
+    @CsvSource({"3000, 1, 1", "50000, 100, 1", "300, 8, 100000"})
+    void liveHeapStaysLevel(long interval, int perEnvelope, int bytes) throws Exception {
+        soak(3 * interval, interval, perEnvelope, bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    void liveHeapStaysLevelOverAMillionCommands(int perEnvelope) throws Exception {
+        soak(1_000_000, 100_000, perEnvelope, 1);
+    }
+
+    private static void soak(long... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                HEAP,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Soak.class.getName()));
+        LongStream.of(arguments).mapToObj(Long::toString).forEach(command::add);
+        Process machine = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String said = new String(machine.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        System.out.print(said);
+        assertEquals(0, machine.waitFor(), said);
+    }
+}

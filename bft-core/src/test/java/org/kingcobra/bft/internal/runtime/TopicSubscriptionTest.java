@@ -1,0 +1,201 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.TopicEvent;
+import org.kingcobra.bft.internal.client.Replies;
+
+class TopicSubscriptionTest {
+    private final FakeGroup group = new FakeGroup();
+    private final List<TopicEvent> heard = new ArrayList<>();
+    private final FaultLog faults = new FaultLog(Replies.REPLICAS.get(0).id(), group);
+    private final TopicSubscription subscription = new TopicSubscription("news", this::hear, group, faults);
+
+    private void hear(TopicEvent event) {
+        heard.add(event);
+        if (event.payload().toStringUtf8().equals("poison")) {
+            throw new IllegalStateException("the listener has a bug");
+        }
+    }
+
+    @Test
+    void theFirstEventNeedsThreeCopiesAndEachFurtherOneTwo() {
+        tell(0, 5, "five");
+        tell(1, 5, "five");
+        assertEquals(List.of(), numbers());
+        tell(2, 5, "five");
+        assertEquals(List.of(5L), numbers());
+        tell(3, 6, "six");
+        assertEquals(List.of(5L), numbers());
+        tell(1, 6, "six");
+        assertEquals(List.of(5L, 6L), numbers());
+    }
+
+    @Test
+    void anEventThatCameEarlyWaitsForTheOneBefore() {
+        tellAll(1, "one");
+        tellAll(3, "three");
+        assertEquals(List.of(1L), numbers());
+        tellAll(2, "two");
+        assertEquals(List.of(1L, 2L, 3L), numbers());
+    }
+
+    /** The group has forgotten how far it had counted. */
+    @Test
+    void aTopicThatWasSilentForLongGoesOnWithAHigherNumber() {
+        tellAll(1, "one");
+        tell(0, 70, "invented");
+        ByteString again = Replies.first("news", 90, ByteString.copyFromUtf8("ninety"));
+        group.sinks.get(0).accept(0, Replies.signed(0, 900, again));
+        assertEquals(List.of(1L), numbers());
+        group.sinks.get(0).accept(1, Replies.signed(1, 900, again));
+        tellAll(91, "ninety-one");
+        assertEquals(List.of(1L, 90L, 91L), numbers());
+    }
+
+    @Test
+    void withOneReplicaDownAndOneFarBehindTheFirstEventIsStillFound() {
+        group.eventBytesMax = 1 << 20;
+        int lead = 1_000; // more than there is room for
+        for (long number = 1; number <= lead; number++) {
+            tell(1, number, "event");
+            tell(2, number, "event");
+        }
+        for (long number = 1; number <= lead; number++) {
+            tell(3, number, "event");
+        }
+        long first = numbers().get(0);
+        assertTrue(first > 1, "the oldest were dropped");
+        assertEquals(LongStream.rangeClosed(first, lead).boxed().toList(), numbers());
+    }
+
+    /** Two replicas are so far ahead that their copies find no room, one is down: the next event would never get its second copy. */
+    @Test
+    void aSubscriptionWhoseNextEventHasLostItsCopiesGoesOnWithALaterOne() {
+        tellAll(1, "one");
+        group.eventBytesMax = 4 * 4_096; // two copies of each replica
+        for (int replica = 1; replica <= 3; replica++) {
+            for (long number = 2; number <= 10; number++) {
+                tell(replica, number, "event");
+            }
+        }
+        for (long number = 11; number <= 20; number++) {
+            for (int replica = 1; replica <= 3; replica++) {
+                tell(replica, number, "event");
+            }
+        }
+        assertEquals(20, numbers().get(numbers().size() - 1));
+        assertEquals(numbers().stream().sorted().distinct().toList(), numbers());
+        assertTrue(numbers().size() < 20, "their numbers show that some are left out");
+    }
+
+    @Test
+    void aReplicaThatFalsifiesAnEventIsNamed() {
+        tell(3, 1, "false");
+        tellAll(1, "one");
+        assertEquals(3, faults.list().get(0).replica());
+        assertTrue(faults.list().get(0).isProof());
+        assertEquals(1, faults.list().size());
+    }
+
+    @Test
+    void eventsThatAListenerIsTooSlowForAreLeftOutAndTheirNumbersShowIt() {
+        List<Runnable> untold = new ArrayList<>();
+        FakeGroup busy = new FakeGroup();
+        busy.listeners = untold::add;
+        List<Long> seen = new ArrayList<>();
+        TopicSubscription slow = new TopicSubscription("news", event -> seen.add(event.number()), busy, faults);
+        ByteString large = ByteString.copyFrom(new byte[1 << 20]);
+        int fit = (int) (busy.eventBytesMax >> 20) - 1;
+        for (long number = 1; number <= fit + 3; number++) {
+            for (int replica = 0; replica < 4; replica++) {
+                busy.sinks
+                        .get(0)
+                        .accept(replica, Replies.signed(replica, number, Replies.event("news", number, large)));
+            }
+        }
+        for (int i = 0; i < untold.size(); i++) {
+            untold.get(i).run();
+        }
+        slow.close();
+        assertEquals(LongStream.rangeClosed(1, fit).boxed().toList(), seen);
+    }
+
+    @Test
+    void aReplicaThatInventsEventsCannotCrowdOutTheTrueOnes() {
+        tellAll(1, "one");
+        group.eventBytesMax = 1 << 20;
+        for (long number = 2; number < 1_000; number++) {
+            tell(0, 1_000_000 + number, "invented");
+        }
+        tell(1, 2, "two");
+        tell(2, 2, "two");
+        assertEquals(List.of(1L, 2L), numbers());
+    }
+
+    @Test
+    void oneReplicaCannotFalsifyTheSequenceOfAnEvent() {
+        tellAll(1, "one");
+        group.sinks.get(0).accept(0, Replies.signed(0, 99, Replies.event("news", 2, "two")));
+        tell(1, 2, "two");
+        assertEquals(List.of(1L), numbers());
+        tell(2, 2, "two");
+        assertEquals(2, heard.get(1).sequence());
+    }
+
+    @Test
+    void repliesOtherTopicsAndNonsenseAreNotHeard() {
+        for (int replica = 0; replica < 4; replica++) {
+            ReplySink sink = group.sinks.get(0);
+            sink.accept(replica, Replies.signed(replica, 1, Replies.event("olds", 1, "one")));
+            sink.accept(replica, Replies.signed(replica, 1, Replies.event("news", 0, "zero")));
+            sink.accept(replica, Replies.signed(replica, 1, Replies.event("news", -1, "minus one")));
+            sink.accept(
+                    replica,
+                    Replies.signed(
+                            replica, 1, Replies.reply(Replies.REPLICAS.get(0).id(), 1, "a reply")));
+            sink.accept(
+                    replica, Replies.signed(replica, 1, com.google.protobuf.ByteString.copyFromUtf8("no leaf at all")));
+        }
+        assertEquals(List.of(), numbers());
+    }
+
+    @Test
+    void aListenerThatThrowsIsToldTheNextEventAllTheSame() {
+        tellAll(1, "poison");
+        tellAll(2, "two");
+        assertEquals(List.of(1L, 2L), numbers());
+    }
+
+    @Test
+    void aClosedSubscriptionIsSilent() {
+        tellAll(1, "one");
+        ReplySink sink = group.sinks.get(0);
+        subscription.close();
+        for (int replica = 0; replica < 4; replica++) {
+            sink.accept(replica, Replies.signed(replica, 2, Replies.event("news", 2, "two")));
+        }
+        assertEquals(List.of(1L), numbers());
+        assertEquals(List.of(), group.sinks);
+    }
+
+    private void tellAll(long number, String payload) {
+        for (int replica = 0; replica < 4; replica++) {
+            tell(replica, number, payload);
+        }
+    }
+
+    private void tell(int replica, long number, String payload) {
+        group.sinks.get(0).accept(replica, Replies.signed(replica, number, Replies.event("news", number, payload)));
+    }
+
+    private List<Long> numbers() {
+        return heard.stream().map(TopicEvent::number).toList();
+    }
+}

@@ -1,0 +1,59 @@
+package org.kingcobra.bft.internal.transfer;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+
+/** States of four replicas' group, and checkpoints of them that three have signed. */
+final class Snapshots {
+    static final int CHUNK_BYTES = 4;
+    static final TransferSettings SETTINGS = new TransferSettings(CHUNK_BYTES, 1_000, 2);
+    static final List<Identity> REPLICAS = IntStream.range(0, 4)
+            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .toList();
+    static final Membership MEMBERSHIP =
+            new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());
+
+    private Snapshots() {}
+
+    static Snapshot of(long sequence, String state) {
+        return of(0, sequence, state);
+    }
+
+    static Snapshot of(long membership, long sequence, String state) {
+        ByteString snapshot = ByteString.copyFromUtf8(state);
+        StateImage image = new StateImage(ByteString.copyFromUtf8("summary of " + sequence), pages(snapshot));
+        List<Page> index = Snapshot.index(image.pages(), CHUNK_BYTES);
+        Digest digest = Snapshot.manifest(image, index).digest();
+        return new Snapshot(certificate(membership, sequence, digest, 3), image, index);
+    }
+
+    /** All of one size, but the last. */
+    private static List<Page> pages(ByteString snapshot) {
+        List<Page> pages = new ArrayList<>();
+        for (int from = 0; from < snapshot.size(); from += CHUNK_BYTES) {
+            pages.add(Page.of(snapshot.substring(from, Math.min(from + CHUNK_BYTES, snapshot.size()))));
+        }
+        return pages;
+    }
+
+    static Certificate certificate(long membership, long sequence, Digest state, int signers) {
+        Slot slot = new Slot(membership, 0, sequence);
+        return Certificate.of(IntStream.range(0, signers)
+                .mapToObj(seat -> MEMBERSHIP
+                        .numbered(membership)
+                        .sign(seat, REPLICAS.get(seat), SignedKind.CHECKPOINT, slot, state))
+                .toList());
+    }
+}

@@ -1,0 +1,107 @@
+package org.kingcobra.bft.internal.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.kingcobra.bft.internal.transfer.TransferMessage.AskCheckpoint;
+import org.kingcobra.bft.internal.transfer.TransferMessage.AskChunk;
+import org.kingcobra.bft.internal.transfer.TransferMessage.AskManifest;
+import org.kingcobra.bft.internal.transfer.TransferMessage.FoundChunk;
+import org.kingcobra.bft.internal.transfer.TransferMessage.FoundManifest;
+import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
+
+/** Replica 3 of 4 takes a state; the test says what the others answer. */
+abstract class TakingReplica {
+    static final long PATIENCE_MICROS = Snapshots.SETTINGS.answerMicros();
+    static final Snapshot OLD = Snapshots.of(8, "0000111122223333");
+    static final Snapshot NEW = Snapshots.of(16, "0000999922224444");
+
+    final StateTransfer transfer = new StateTransfer(Snapshots.MEMBERSHIP, 3, Snapshots.SETTINGS);
+    long nowMicros = 1;
+
+    List<TransferEffect> hear(int from, TransferMessage message) {
+        return transfer.received(from, message, nowMicros);
+    }
+
+    List<TransferEffect> names(int from, Snapshot donation) {
+        return hear(from, new NewestCheckpoint(Optional.of(donation.checkpoint())));
+    }
+
+    List<TransferEffect> namesNone(int from) {
+        return hear(from, new NewestCheckpoint(Optional.empty()));
+    }
+
+    List<TransferEffect> givesManifest(int from, Snapshot donation) {
+        return hear(from, new FoundManifest(donation.sequence(), donation.manifest()));
+    }
+
+    List<TransferEffect> givesChunk(int from, Snapshot donation, int index) {
+        return hear(
+                from,
+                new FoundChunk(donation.sequence(), index, donation.chunk(index).orElseThrow()));
+    }
+
+    List<TransferEffect> later() {
+        nowMicros += PATIENCE_MICROS;
+        return transfer.tick(nowMicros);
+    }
+
+    static TransferEffect ask(int of, TransferMessage question) {
+        return new TransferEffect.Send(of, question);
+    }
+
+    static List<TransferEffect> askEach(int... of) {
+        List<TransferEffect> questions = new ArrayList<>();
+        for (int replica : of) {
+            questions.add(ask(replica, new AskCheckpoint()));
+        }
+        return questions;
+    }
+
+    static TransferEffect chunk(int of, Snapshot donation, int index) {
+        return ask(of, new AskChunk(donation.sequence(), index));
+    }
+
+    static TransferEffect show(Snapshot donation) {
+        return new TransferEffect.Show(donation.checkpoint());
+    }
+
+    static TransferEffect.Install install(Snapshot donation) {
+        return new TransferEffect.Install(donation);
+    }
+
+    static Set<Integer> suspects(List<TransferEffect> effects) {
+        TreeSet<Integer> suspects = new TreeSet<>();
+        for (TransferEffect effect : effects) {
+            if (effect instanceof TransferEffect.Suspect suspect) {
+                suspects.add(suspect.donor());
+            }
+        }
+        return suspects;
+    }
+
+    /** All three have it, so that replica 0 is asked for the manifest. */
+    void allName(Snapshot donation) {
+        transfer.start(nowMicros);
+        names(0, donation);
+        names(1, donation);
+        assertEquals(List.of(ask(0, new AskManifest(donation.sequence()))), names(2, donation));
+    }
+
+    /** However many chunks it gives meanwhile: then everybody is asked anew. */
+    void isLeftWhenLateFiveTimes(int donor, Snapshot donation) {
+        List<TransferEffect> effects = new ArrayList<>();
+        for (int late = 0; late < 5; late++) {
+            assertFalse(effects.contains(ask(1, new AskCheckpoint())), "after " + late);
+            givesChunk(donor, donation, late / 2);
+            effects = later();
+        }
+        assertTrue(effects.contains(ask(1, new AskCheckpoint())), effects::toString);
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.order;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.replica;
-
-import org.jspecify.annotations.NullMarked;

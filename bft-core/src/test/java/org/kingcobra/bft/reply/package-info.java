@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.reply;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.runtime;
-
-import org.jspecify.annotations.NullMarked;

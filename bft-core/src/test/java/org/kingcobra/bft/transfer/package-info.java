@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.transfer;
-
-import org.jspecify.annotations.NullMarked;
