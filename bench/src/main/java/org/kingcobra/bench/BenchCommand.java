@@ -54,8 +54,16 @@ final class BenchCommand implements Callable<Integer> {
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description = "only these parts: closed, pipelined, batch100, batch1000, transfers, circulation, fuse")
+            description =
+                    "only these rows, or parts: closed, pipelined, batch100, batch1000, transfers, circulation, fuse")
     private List<String> only = List.of();
+
+    @Option(
+            names = "--engine",
+            paramLabel = "NAME",
+            defaultValue = "smart",
+            description = "of our group: smart or bftsmart; default ${DEFAULT-VALUE}")
+    private String engine;
 
     @Option(names = "--json", description = "one JSON object instead of the table")
     private boolean json;
@@ -91,10 +99,13 @@ final class BenchCommand implements Callable<Integer> {
 
     private void checkOptions() {
         for (String name : only) {
-            expect(Sections.NAMES.contains(name), "--only with some of " + Sections.NAMES + ", got " + name);
+            expect(
+                    Sections.NAMES.contains(Sections.partOf(name)),
+                    "--only with rows or some of " + Sections.NAMES + ", got " + name);
         }
         expect(kills == null || kills >= 1, "--kills of at least 1, got " + kills);
         expect(windowMillis == null || windowMillis >= 1, "--window-millis of at least 1, got " + windowMillis);
+        expect(List.of("smart", "bftsmart").contains(engine), "--engine smart or bftsmart, got " + engine);
         expect(!jmh || kills == null, "either --jmh or --kills");
         expect(only.isEmpty() || (!jmh && kills == null), "--only with the table alone");
     }
@@ -112,16 +123,22 @@ final class BenchCommand implements Callable<Integer> {
         Scale scale = (quick ? Scale.QUICK : Scale.FULL).withWindows(windowMillis);
         Machine machine = Machine.here(); // before our own load
         List<Row> rows = jmh ? Microbenchmarks.run("", scale.pace()) : table(scale);
-        Report report = new Report(machine, Stage.ENGINE, scale.pace(), rows);
+        Report report = new Report(machine, engine, scale.pace(), rows);
         print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
         return ExitCode.OK;
     }
 
     private List<Row> table(Scale scale) {
         Progress progress = new Progress(spec.commandLine().getErr());
-        List<String> wanted = only.isEmpty() ? Sections.NAMES : only;
+        List<String> wanted = only.isEmpty()
+                ? Sections.NAMES
+                : only.stream().map(Sections::partOf).distinct().toList();
         Map<String, List<Row>> bySection = new TreeMap<>();
-        try (Stage stage = new Stage(scale, progress::at)) {
+        try (Stage stage = new Stage(
+                scale,
+                engine,
+                row -> only.isEmpty() || only.contains(row) || only.contains(Sections.partOf(row)),
+                progress::at)) {
             for (String name : Sections.asMeasured(wanted)) {
                 bySection.put(name, Sections.named(name).run(stage));
             }
@@ -134,7 +151,7 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     private int kill(int count) {
-        List<Kill> killed = new KillHarness(Stage.ENGINE).run(count, seed, kill -> {
+        List<Kill> killed = new KillHarness(engine).run(count, seed, kill -> {
             if (!json) {
                 print(KillLines.of(kill) + "\n");
             }

@@ -60,6 +60,10 @@ final class CirculationSection implements Section {
     }
 
     private static Stream<Row> measure(Way way, Stage stage) {
+        String name = "ours-circulation-" + way.name().toLowerCase(Locale.ROOT);
+        if (!stage.wants(name)) {
+            return Stream.empty();
+        }
         HeapRoom room = HeapRoom.here(Stage.REPLICAS);
         int coins = room.coins(stage.scale().circulationCoins());
         Pace wanted = stage.scale().circulationPace();
@@ -68,7 +72,7 @@ final class CirculationSection implements Section {
         }
         try (ReplicaGroup group = stage.group(way.clientOptions(), Ledger.mount(Circulation.configuration()))) {
             Pipeline load = way.load(group, coins);
-            String name = "ours-circulation-" + way.name().toLowerCase(Locale.ROOT);
+
             stage.tell("warming up " + name);
             double rate = load.run(wanted.warmupNanos()).perSecond();
             int windows = room.windows(coins, rate, wanted);

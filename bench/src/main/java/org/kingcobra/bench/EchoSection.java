@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
@@ -44,7 +45,7 @@ final class EchoSection implements Section {
     private static List<Row> closed(Stage stage, List<Client> ours, int bytes) {
         ByteString payload = ByteString.copyFrom(new byte[bytes]);
         ClosedLoop.Call ask = client -> expectEcho(ours.get(client).execute(EchoService.TAG, payload), payload);
-        ClosedLoop.Call askPeer = stage.bundled().asking(payload.toByteArray());
+
         return IntStream.of(1, Stage.BUNDLED_CLIENTS)
                 .boxed()
                 .flatMap(clients -> {
@@ -53,7 +54,12 @@ final class EchoSection implements Section {
                             "closed loop, " + clients + (clients == 1 ? " client, " : " clients, ") + size(bytes);
                     return stage
                             .contest(
-                                    new Entrant("bundled-" + name, title, UNIT, new ClosedLoop(clients, askPeer)),
+                                    new Entrant(
+                                            "bundled-" + name,
+                                            title,
+                                            UNIT,
+                                            Load.lazy(() -> new ClosedLoop(
+                                                    clients, stage.bundled().asking(payload.toByteArray())))),
                                     new Entrant("ours-" + name, title, UNIT, new ClosedLoop(clients, ask)))
                             .stream();
                 })
@@ -69,7 +75,7 @@ final class EchoSection implements Section {
                 "injected-" + name,
                 title,
                 UNIT,
-                new Pipeline(load.peers(), stage.injector().sending(body, EchoLoad.CLIENTS)));
+                Load.lazy(() -> new Pipeline(load.peers(), stage.injector().sending(body, EchoLoad.CLIENTS))));
         Entrant own = new Entrant("ours-" + name, title, UNIT, new Pipeline(load.ours(), sending(ours, bytes)));
         if (load.operations > 1) {
             return stage.contest(injected, own);
@@ -78,7 +84,7 @@ final class EchoSection implements Section {
                 "bundled-" + name,
                 title,
                 UNIT,
-                new Pipeline(load.peers(), stage.bundled().sending(body)));
+                Load.lazy(() -> new Pipeline(load.peers(), stage.bundled().sending(body))));
         return stage.contest(injected, bundled, own);
     }
 

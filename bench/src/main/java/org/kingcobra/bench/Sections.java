@@ -23,7 +23,33 @@ final class Sections {
             "circulation", new CirculationSection(),
             "fuse", new FuseSection()));
 
+    /** The names of each part's rows, as regular expressions. */
+    private static final Map<String, String> ROWS = Map.of(
+            "closed",
+            "(bundled|ours)-closed-[18]-(0|1024)",
+            "pipelined",
+            "(injected|bundled|ours)-1-(0|1024)",
+            "batch100",
+            "(injected|ours)-100-(0|1024)",
+            "batch1000",
+            "(injected|ours)-1000-(0|1024)",
+            "transfers",
+            "(injected|ours)-transfers-(1|4000)",
+            "circulation",
+            "ours-circulation-(columns|calls)",
+            "fuse",
+            "fuse-10{1,3}");
+
     private Sections() {}
+
+    /** The part that has this row. Any other name is returned as it is. */
+    static String partOf(String row) {
+        return ROWS.entrySet().stream()
+                .filter(part -> row.matches(part.getValue()))
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElse(row);
+    }
 
     /** The closed loop, which suffers most from code that is not compiled yet, behind the loads that get it compiled. */
     static List<String> asMeasured(List<String> wanted) {

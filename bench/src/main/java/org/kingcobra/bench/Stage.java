@@ -3,6 +3,8 @@ package org.kingcobra.bench;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.kingcobra.bench.measure.Contest;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Row;
@@ -20,9 +22,6 @@ import org.kingcobra.bft.Replicas;
 final class Stage implements AutoCloseable {
     static final int REPLICAS = 4;
 
-    /** What our group runs on: the only engine with f > 0 so far. */
-    static final String ENGINE = "bftsmart";
-
     /** The most clients of the peer's that any section uses. */
     static final int BUNDLED_CLIENTS = 8;
 
@@ -30,6 +29,8 @@ final class Stage implements AutoCloseable {
     private static final int LEADER_TIMEOUT_MILLIS = 60_000;
 
     private final Scale scale;
+    private final String engine;
+    private final Predicate<String> wanted;
     private final Consumer<String> progress;
     private Optional<Peer> peer = Optional.empty();
 
@@ -40,7 +41,9 @@ final class Stage implements AutoCloseable {
         }
     }
 
-    Stage(Scale scale, Consumer<String> progress) {
+    Stage(Scale scale, String engine, Predicate<String> wanted, Consumer<String> progress) {
+        this.engine = engine;
+        this.wanted = wanted;
         this.scale = scale;
         this.progress = progress;
     }
@@ -50,7 +53,14 @@ final class Stage implements AutoCloseable {
     }
 
     List<Row> contest(Pace pace, Contest.Entrant... entrants) {
-        return new Contest(List.of(entrants)).run(pace, progress);
+        return new Contest(Stream.of(entrants)
+                        .filter(entrant -> wants(entrant.name()))
+                        .toList())
+                .run(pace, progress);
+    }
+
+    boolean wants(String row) {
+        return wanted.test(row);
     }
 
     /** What whoever waits may want to know. */
@@ -78,11 +88,10 @@ final class Stage implements AutoCloseable {
         return peer.get();
     }
 
-    /** Our group on the engine that is the default. */
     ReplicaGroup group(ClientOptions client, Mount... mounts) {
         progress.accept("starting a group");
         GroupOptions options = GroupOptions.DEFAULT
-                .withEngine(ENGINE)
+                .withEngine(engine)
                 .withSettings(EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
                 .withClient(client);
         return Replicas.embedded(REPLICAS, options, mounts);

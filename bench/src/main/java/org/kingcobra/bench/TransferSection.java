@@ -3,6 +3,7 @@ package org.kingcobra.bench;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bft.ClientOptions;
@@ -48,7 +49,7 @@ final class TransferSection implements Section {
                         "injected-transfers-" + transfers,
                         title,
                         UNIT,
-                        new Pipeline(shape, stage.injector().sending(body, EchoLoad.CLIENTS))),
+                        Load.lazy(() -> new Pipeline(shape, stage.injector().sending(body, EchoLoad.CLIENTS)))),
                 new Entrant("ours-transfers-" + transfers, title, UNIT, new Pipeline(shape, purses.moving(transfers))));
     }
 }

@@ -46,7 +46,12 @@ class ArchitectureTest {
             .resideInAPackage(BENCH + ".measure")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                    BENCH + ".measure", "java..", "org.HdrHistogram", "com.google.common..", "org.jspecify.."));
+                    BENCH + ".measure",
+                    "java..",
+                    "com.sun.management",
+                    "org.HdrHistogram",
+                    "com.google.common..",
+                    "org.jspecify.."));
 
     @ArchTest
     static final ArchRule packagesFormNoCycle =

@@ -42,7 +42,7 @@ public final class Contest {
 
     private static Window run(Entrant entrant, long nanos) {
         try {
-            return entrant.load().run(nanos);
+            return entrant.load().measure(nanos);
         } catch (LoadFailedException e) {
             throw new LoadFailedException(entrant.name() + ": " + e.getMessage(), e);
         }

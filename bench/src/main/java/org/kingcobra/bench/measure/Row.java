@@ -49,6 +49,17 @@ public record Row(
                 : OptionalDouble.of(all.getValueAtPercentile(percentile) / (double) TimeUnit.MILLISECONDS.toNanos(1));
     }
 
+    /** CPU time for one operation in the median window; empty where it is not measured. */
+    public OptionalDouble cpuMicros() {
+        double[] micros = windows.stream()
+                .filter(window -> window.cpuNanos() >= 0 && window.operations() > 0)
+                .mapToDouble(window -> window.cpuNanos() / 1e3 / window.operations())
+                .toArray();
+        return micros.length == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(Spread.of(micros).median());
+    }
+
     public boolean isAllocationMeasured() {
         return windows.stream().allMatch(window -> window.allocatedBytes() >= 0);
     }

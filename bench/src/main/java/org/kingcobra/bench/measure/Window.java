@@ -11,9 +11,10 @@ import org.HdrHistogram.AbstractHistogram;
  * @param nanos from the first request to the last answer
  * @param latencyNanos of requests, empty where there are none; not to be changed any more
  * @param allocatedBytes by the measuring thread; negative where that is not looked at
+ * @param cpuNanos CPU time of the whole process; negative where it is not measured
  */
-public record Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes) {
-    /** What allocates on many threads is not asked how much. */
+public record Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes, long cpuNanos) {
+    /** Stands for bytes or CPU time that were not measured. */
     public static final long NOT_MEASURED = -1;
 
     /** Digits of a latency that are kept. */
@@ -22,6 +23,14 @@ public record Window(long operations, long nanos, AbstractHistogram latencyNanos
     public Window {
         checkArgument(operations >= 0, "expected at least 0 operations, got %s", operations);
         checkArgument(nanos > 0, "expected a window of at least 1 ns, got %s", nanos);
+    }
+
+    public Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes) {
+        this(operations, nanos, latencyNanos, allocatedBytes, NOT_MEASURED);
+    }
+
+    public Window withCpu(long newCpuNanos) {
+        return new Window(operations, nanos, latencyNanos, allocatedBytes, newCpuNanos);
     }
 
     public double perSecond() {

@@ -77,8 +77,9 @@ public final class JsonReport {
             json.writeNumber(window.perSecond());
         }
         json.writeEndArray();
-        latency(json, "p50Millis", row.latencyMillis(50));
-        latency(json, "p99Millis", row.latencyMillis(99));
+        optional(json, "cpuMicros", row.cpuMicros());
+        optional(json, "p50Millis", row.latencyMillis(50));
+        optional(json, "p99Millis", row.latencyMillis(99));
         if (row.isAllocationMeasured()) {
             json.writeNumberField("bytesPerOperation", row.bytesPerOperation());
         }
@@ -94,9 +95,9 @@ public final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void latency(JsonGenerator json, String field, OptionalDouble millis) throws IOException {
-        if (millis.isPresent()) {
-            json.writeNumberField(field, millis.getAsDouble());
+    private static void optional(JsonGenerator json, String field, OptionalDouble value) throws IOException {
+        if (value.isPresent()) {
+            json.writeNumberField(field, value.getAsDouble());
         }
     }
 

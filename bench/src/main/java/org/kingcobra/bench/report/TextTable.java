@@ -10,7 +10,7 @@ import org.kingcobra.bench.measure.Spread;
 
 /** The report for people: a heading for each kind of load, and a line for each who took part in it. */
 public final class TextTable {
-    private static final String LINE = "  %-26s %12s  %-26s %10s %10s %8s  %s";
+    private static final String LINE = "  %-26s %12s  %-26s %10s %10s %10s %8s  %s";
     private static final double THREE_DIGITS = 100;
     private static final String NONE = "-";
 
@@ -19,7 +19,17 @@ public final class TextTable {
     public static String of(Report report) {
         StringBuilder text = new StringBuilder();
         header(report).forEach(line -> text.append(line).append('\n'));
-        line(text, LINE, "", "a second", "[min .. max]", "p50 ms", "p99 ms", "B each", "times its peer [min .. max]");
+        line(
+                text,
+                LINE,
+                "",
+                "a second",
+                "[min .. max]",
+                "CPU us",
+                "p50 ms",
+                "p99 ms",
+                "B each",
+                "times its peer [min .. max]");
         String title = "";
         for (Row row : report.rows()) {
             if (!row.title().equals(title)) {
@@ -55,8 +65,9 @@ public final class TextTable {
                 row.name(),
                 number(rate.median()),
                 "[" + number(rate.min()) + " .. " + number(rate.max()) + "]",
-                millis(row.latencyMillis(50)),
-                millis(row.latencyMillis(99)),
+                decimal(row.cpuMicros()),
+                decimal(row.latencyMillis(50)),
+                decimal(row.latencyMillis(99)),
                 bytes(row),
                 row.ratios().stream().map(TextTable::ratio).collect(Collectors.joining(", ")));
     }
@@ -75,7 +86,7 @@ public final class TextTable {
         return format(value < THREE_DIGITS ? "%.1f" : "%,.0f", value);
     }
 
-    private static String millis(OptionalDouble value) {
+    private static String decimal(OptionalDouble value) {
         return value.isPresent() ? format("%.3f", value.getAsDouble()) : NONE;
     }
 
