@@ -16,9 +16,9 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.JdkProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,11 +127,11 @@ final class JcaProvider implements SignatureProvider {
         T on(Signature signature) throws GeneralSecurityException;
     }
 
-    /** A key set in a signature object, which one thread at a time can use: whoever finds it taken makes another. */
+    /** Signature objects with one key set: one for each thread that has used the key at the same time. */
     private static final class Keyed {
         private final Provider provider;
         private final Setting key;
-        private final AtomicReference<@Nullable Signature> idle = new AtomicReference<>();
+        private final Queue<Signature> idle = new ConcurrentLinkedQueue<>();
 
         Keyed(Provider provider, Setting key) {
             this.provider = provider;
@@ -140,13 +140,13 @@ final class JcaProvider implements SignatureProvider {
 
         /** An object that was used in vain is not kept: what remains in it is up to its provider. */
         <T> T use(Use<T> use) throws GeneralSecurityException {
-            Signature signature = idle.getAndSet(null);
+            Signature signature = idle.poll();
             if (signature == null) {
                 signature = Signature.getInstance("EdDSA", provider);
                 key.set(signature);
             }
             T result = use.on(signature);
-            idle.set(signature);
+            idle.add(signature);
             return result;
         }
     }

@@ -50,6 +50,9 @@ final class Backlog {
         orderedBytes += bytes;
         wasLate |= waitedMicros > periodMicros;
         long passedMicros = nowMicros - sinceMicros;
+        if (passedMicros < periodMicros && !wasLate) {
+            bytesMax = Math.max(bytesMax, orderedBytes); // the period is not over, and this much was ordered already
+        }
         if (passedMicros >= periodMicros) {
             long measured = Math.max(bytesLeast, orderedBytes * periodMicros / passedMicros);
             // a group that is in time may be faster than it had to be, and one slow moment does not keep it slow
