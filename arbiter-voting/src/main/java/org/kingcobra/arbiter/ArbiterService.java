@@ -17,7 +17,7 @@ import org.kingcobra.arbiter.wire.SealVote;
 import org.kingcobra.arbiter.wire.SubmitExhibit;
 import org.kingcobra.arbiter.wire.VoteCode;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;

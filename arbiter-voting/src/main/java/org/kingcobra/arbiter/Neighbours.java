@@ -3,7 +3,7 @@ package org.kingcobra.arbiter;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
 

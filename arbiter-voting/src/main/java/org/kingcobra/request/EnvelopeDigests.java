@@ -1,7 +1,7 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.model.Digest;
 
 /**

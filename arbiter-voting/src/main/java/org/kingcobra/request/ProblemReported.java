@@ -3,7 +3,7 @@ package org.kingcobra.request;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /**

@@ -1,6 +1,6 @@
 package org.kingcobra.request;
 
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /** Nobody replied in time: the buyer has her money back. A silent provider and lost messages look the same. */

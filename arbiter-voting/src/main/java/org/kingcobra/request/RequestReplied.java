@@ -1,6 +1,6 @@
 package org.kingcobra.request;
 
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /** The reply was accepted and paid, in the same command. */

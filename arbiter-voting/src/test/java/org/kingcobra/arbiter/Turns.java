@@ -3,10 +3,10 @@ package org.kingcobra.arbiter;
 import com.google.protobuf.ByteString;
 import org.kingcobra.arbiter.Chamber.Turn;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.ClientId;
 

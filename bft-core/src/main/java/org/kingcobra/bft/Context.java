@@ -21,4 +21,13 @@ public interface Context {
 
     /** Pushes to the subscribers of a topic once the command has taken effect. */
     void publish(String topic, ByteString payload);
+
+    /** Something that happened in one service and that services mounted above may act on within the same command. */
+    interface DomainEvent {}
+
+    /** Implemented by a service that knows what clients would lose, such as their money. See {@link Context#stake}. */
+    interface StakeRegistry {
+        /** Not negative; a client that splits itself into several has no more at stake in all. */
+        long stake(ClientId client);
+    }
 }

@@ -1,7 +1,9 @@
 package org.kingcobra.bft;
 
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
@@ -57,4 +59,29 @@ public interface ReplicaGroup extends AutoCloseable {
     /** Stops clients, replicas and the engine; returns when no thread, port or timer is left. Idempotent. */
     @Override
     void close();
+
+    /**
+     * Where a replica is: two correct replicas with equal sequences have equal chain heads and state roots.
+     *
+     * @param sequence the last executed batch, 0 before the first
+     * @param chainHead digest over every executed batch and its replies
+     * @param stateRoots by service name
+     * @param running false after a crash or a halt
+     * @param ready whether it runs and its votes count: not yet while a restarted replica catches up
+     */
+    record ReplicaStatus(
+            int replica,
+            long sequence,
+            Digest chainHead,
+            SortedMap<String, Digest> stateRoots,
+            boolean running,
+            boolean ready) {}
+
+    /**
+     * A replica of a group has stopped, and will not run again unless it is {@link ReplicaGroup#restart restarted}.
+     *
+     * @param reason why, for people
+     * @param groupStopped whether so many have stopped by now that the group executes nothing any more
+     */
+    record ReplicaStop(int replica, String reason, boolean groupStopped) {}
 }

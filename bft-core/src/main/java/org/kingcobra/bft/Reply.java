@@ -86,4 +86,18 @@ public record Reply(boolean effective, int status, ByteString result) {
                 isText ? text().substring(0, Math.min(text().length(), SHOWN_CHARACTERS_MAX)) : result.toString();
         return statusName() + ", " + effect + (shown.isEmpty() ? "" : ": " + shown);
     }
+
+    /** A command was refused, or ended in another way than was asked for; the message names the status and what the service says of it. */
+    public static final class CommandFailedException extends RuntimeException {
+        private final transient Reply reply;
+
+        CommandFailedException(Reply reply) {
+            super(reply.toString());
+            this.reply = reply;
+        }
+
+        public Reply reply() {
+            return reply;
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.kingcobra.bft.Context.DomainEvent;
 
 /**
  * A replicated service whose state lives in the {@link org.kingcobra.bft.state.StateSpace} that its {@link Mount} gave it:

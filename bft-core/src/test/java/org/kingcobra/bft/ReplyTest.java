@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Reply.CommandFailedException;
 
 class ReplyTest {
     private static final int OF_SOME_SERVICE = 9_999;

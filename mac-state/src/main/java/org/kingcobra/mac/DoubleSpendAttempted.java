@@ -1,7 +1,7 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /**

@@ -1,6 +1,6 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /** Coins in escrow went to the payee, by the payer's own command. */

@@ -3,7 +3,7 @@ package org.kingcobra.mac;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;

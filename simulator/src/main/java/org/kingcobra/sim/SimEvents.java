@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.TopicEvent;
+import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;

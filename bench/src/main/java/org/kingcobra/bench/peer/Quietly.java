@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.internal.bftsmart.QuietThreads;
+import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 
 /** Runs what calls the artifact's clients on threads of its own: on these, what the artifact prints does not show. */
 public final class Quietly {

@@ -215,4 +215,15 @@ public final class KeyFiles {
                     "expected the certificate of " + identity.id() + " in " + file + ", found one of another key");
         }
     }
+
+    /** A key file cannot be written or read; the message says what was expected. */
+    public static final class KeyFileException extends Exception {
+        KeyFileException(String message) {
+            super(message);
+        }
+
+        KeyFileException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
 }

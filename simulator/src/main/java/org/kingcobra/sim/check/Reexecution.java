@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;

@@ -10,7 +10,7 @@ import org.kingcobra.arbiter.Verdict;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.ReplicaStatus;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.mac.CoinId;

@@ -2,8 +2,8 @@ package org.kingcobra.sim.workload;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.TopicEvent;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 
 /** What an honest client wants, as it goes along. */

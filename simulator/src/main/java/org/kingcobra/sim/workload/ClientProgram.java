@@ -2,8 +2,8 @@ package org.kingcobra.sim.workload;
 
 import java.util.List;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.TopicEvent;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

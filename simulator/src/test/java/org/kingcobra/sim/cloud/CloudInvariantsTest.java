@@ -22,7 +22,7 @@ import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.ReplicaStatus;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

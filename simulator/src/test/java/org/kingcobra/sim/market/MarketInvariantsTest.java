@@ -13,7 +13,7 @@ import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Execution;

@@ -22,7 +22,7 @@ import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;

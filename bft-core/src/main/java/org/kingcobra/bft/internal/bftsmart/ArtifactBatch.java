@@ -1,12 +1,16 @@
 package org.kingcobra.bft.internal.bftsmart;
 
+import bftsmart.tom.core.messages.TOMMessage;
 import bftsmart.tom.core.messages.TOMMessageType;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.kingcobra.bft.model.Digest;
 
 /** A proposed value, taken apart by our own total decoder before the artifact sees it. */
 record ArtifactBatch(List<Slice> slices) {
@@ -108,5 +112,128 @@ record ArtifactBatch(List<Slice> slices) {
             }
         }
         return envelopes;
+    }
+
+    /**
+     * The name of an envelope: the first 128 bits of its SHA-256. The artifact names a request by (sender, session, sequence,
+     * operation); all four are cut from this id, so a request has one name at every replica, in whatever order they meet, and no
+     * table assigns it.
+     */
+    record EnvelopeId(long high, long low) {
+        static final int DIGEST_BYTES = 32;
+
+        private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Digest::newSha256);
+
+        static EnvelopeId of(byte[] bytes, int offset, int length) {
+            MessageDigest digest = SHA_256.get();
+            digest.update(bytes, offset, length);
+            ByteBuffer sum = ByteBuffer.wrap(digest.digest());
+            return new EnvelopeId(sum.getLong(), sum.getLong());
+        }
+
+        static EnvelopeId named(int sender, int session, int sequence, int operation) {
+            return new EnvelopeId(join(sender, session), join(sequence, operation));
+        }
+
+        static EnvelopeId of(TOMMessage request) {
+            return named(request.getSender(), request.getSession(), request.getSequence(), request.getOperationId());
+        }
+
+        static byte[] sha256(byte[] bytes) {
+            return SHA_256.get().digest(bytes);
+        }
+
+        int sender() {
+            return (int) (high >>> Integer.SIZE);
+        }
+
+        int session() {
+            return (int) high;
+        }
+
+        int sequence() {
+            return (int) (low >>> Integer.SIZE);
+        }
+
+        int operation() {
+            return (int) low;
+        }
+
+        private static long join(int upper, int lower) {
+            return (long) upper << Integer.SIZE | Integer.toUnsignedLong(lower);
+        }
+    }
+
+    /** An envelope in the artifact's wire form, encoded once and shared by all replicas of the group. */
+    static final class Request {
+        /** sender, view, type, session, sequence, operation, reply server, length. */
+        static final int HEADER_BYTES = 8 * Integer.BYTES;
+
+        /** The group is never reconfigured: it lives and dies in its first view. */
+        static final int VIEW = 0;
+
+        static final int NO_REPLY_SERVER = -1;
+
+        /** What a new leader proposes when it has nothing to order: the artifact cannot decide an empty batch. */
+        static final Request NO_OP = of(new byte[0]);
+
+        private final EnvelopeId id;
+        private final byte[] envelope;
+        private final byte[] wire;
+
+        private Request(EnvelopeId id, byte[] envelope, byte[] wire) {
+            this.id = id;
+            this.envelope = envelope;
+            this.wire = wire;
+        }
+
+        static Request of(byte[] envelope) {
+            EnvelopeId id = EnvelopeId.of(envelope, 0, envelope.length);
+            ByteBuffer wire = ByteBuffer.allocate(HEADER_BYTES + envelope.length);
+            wire.putInt(id.sender()).putInt(VIEW).putInt(TOMMessageType.ORDERED_REQUEST.toInt());
+            wire.putInt(id.session()).putInt(id.sequence()).putInt(id.operation());
+            wire.putInt(NO_REPLY_SERVER).putInt(envelope.length).put(envelope);
+            return new Request(id, envelope, wire.array());
+        }
+
+        boolean isEncodedAs(byte[] bytes) {
+            return Arrays.equals(wire, bytes);
+        }
+
+        /** The artifact keeps marks in its message objects, so each replica gets its own. */
+        TOMMessage message() {
+            TOMMessage message = new TOMMessage(
+                    id.sender(),
+                    id.session(),
+                    id.sequence(),
+                    id.operation(),
+                    envelope,
+                    VIEW,
+                    TOMMessageType.ORDERED_REQUEST);
+            message.serializedMessage = wire;
+            return message;
+        }
+    }
+
+    /** External validity of a proposed value: every envelope in it is well-formed, rightly named, and one that this replica admits. */
+    static final class Validity {
+        private final ArtifactBatch.Limits limits;
+        private final RequestPool pool;
+        private final Predicate<byte[]> admits;
+
+        Validity(ArtifactBatch.Limits limits, RequestPool pool, Predicate<byte[]> admits) {
+            this.limits = limits;
+            this.pool = pool;
+            this.admits = admits;
+        }
+
+        boolean holdsFor(byte[] value) {
+            Optional<ArtifactBatch> batch = ArtifactBatch.parse(value, limits);
+            return batch.isPresent() && batch.get().slices().stream().allMatch(this::holdsFor);
+        }
+
+        private boolean holdsFor(ArtifactBatch.Slice slice) {
+            return pool.knows(slice) || (slice.isNamedRightly() && (slice.isNoOp() || admits.test(slice.envelope())));
+        }
     }
 }

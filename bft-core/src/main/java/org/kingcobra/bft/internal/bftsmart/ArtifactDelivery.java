@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.bftsmart;
 import bftsmart.tom.leaderchange.CertifiedDecision;
 import java.util.Optional;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.engine.OrderedReplica;
+import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
 
 /**
  * The last gate before execution, and the second line of defence: the bytes that are executed are those whose SHA-256 a quorum
@@ -56,5 +56,17 @@ final class ArtifactDelivery {
         } catch (Throwable e) {
             lifeline.halt("the execution of batch " + batch.sequence() + " failed: " + e);
         }
+    }
+
+    /** Whether a replica may still act, how a part of it that noticed harm stops the whole, and how work comes back. */
+    interface Lifeline {
+        /** From then on it neither executes nor processes anything. */
+        boolean isCut();
+
+        /** Fail-stop: idempotent, does not wait, may be called by any thread of the replica. */
+        void halt(String reason);
+
+        /** An envelope that was ordered is to be ordered again. */
+        default void orderAgain(byte[] envelope) {}
     }
 }

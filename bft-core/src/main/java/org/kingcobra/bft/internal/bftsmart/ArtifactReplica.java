@@ -1,7 +1,13 @@
 package org.kingcobra.bft.internal.bftsmart;
 
 import bftsmart.communication.server.ServersCommunicationLayer;
+import bftsmart.tom.MessageContext;
+import bftsmart.tom.ReplicaContext;
+import bftsmart.tom.ServiceReplica;
 import bftsmart.tom.core.TOMLayer;
+import bftsmart.tom.core.messages.TOMMessage;
+import bftsmart.tom.leaderchange.CertifiedDecision;
+import bftsmart.tom.server.Replier;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,9 +15,17 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.EngineSettings;
-import org.kingcobra.bft.internal.engine.EngineStartException;
-import org.kingcobra.bft.internal.engine.OrderedReplica;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
+import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.Lifeline;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.ArtifactView;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
+import org.kingcobra.bft.internal.bftsmart.Guard.QueueBytes;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
+import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
@@ -237,5 +251,39 @@ final class ArtifactReplica implements Lifeline {
             throw new IllegalStateException("replica " + index + " was never opened");
         }
         return built;
+    }
+
+    /** The artifact's replica, whose decisions go to our {@link ArtifactDelivery} and whose replies go nowhere. */
+    static final class CheckedReplica extends ServiceReplica {
+        private final ArtifactDelivery delivery;
+
+        CheckedReplica(ArtifactView membership, NoStateTransfer recovery, ArtifactDelivery delivery) {
+            super(membership, (command, context) -> new byte[0], recovery, bytes -> true, new NoReplies());
+            this.delivery = delivery;
+        }
+
+        @Override
+        public void receiveMessages(
+                int[] consensus,
+                int[] regencies,
+                int[] leaders,
+                CertifiedDecision[] decisions,
+                TOMMessage[][] requests) {
+            for (CertifiedDecision decision : decisions) {
+                delivery.execute(decision);
+            }
+        }
+
+        private static final class NoReplies implements Replier {
+            @Override
+            public void setReplicaContext(ReplicaContext context) {
+                // not needed
+            }
+
+            @Override
+            public void manageReply(TOMMessage request, MessageContext context) {
+                // who executes replies
+            }
+        }
     }
 }

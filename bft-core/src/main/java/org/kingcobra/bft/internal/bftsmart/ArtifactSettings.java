@@ -1,11 +1,26 @@
 package org.kingcobra.bft.internal.bftsmart;
 
+import bftsmart.reconfiguration.ServerViewController;
 import bftsmart.reconfiguration.util.Configuration;
+import bftsmart.reconfiguration.util.HostsConfig;
+import bftsmart.reconfiguration.util.RsaKeyLoader;
 import bftsmart.reconfiguration.util.TOMConfiguration;
+import bftsmart.reconfiguration.views.MemoryBasedViewStorage;
+import java.io.IOException;
 import java.lang.reflect.Field;
+import java.net.ServerSocket;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.JdkProvider;
 
 /** The artifact's configuration, in memory. */
 final class ArtifactSettings {
@@ -75,6 +90,123 @@ final class ArtifactSettings {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "expected bft-smart 0.0.8.RELEASE, which has the field " + owner.getSimpleName() + "." + name, e);
+        }
+    }
+
+    /**
+     * Where the replicas of one group find each other while they meet. Later nobody is found any more: a link that breaks stays
+     * broken, as no crashed replica comes back, and a port that was left may by then belong to somebody else.
+     */
+    static final class Addresses extends HostsConfig {
+        private static final String LOOPBACK = "127.0.0.1";
+
+        /** Nothing listens on port 0: dialling it is refused. */
+        private static final int NOWHERE = 0;
+
+        private volatile boolean met;
+
+        /** Takes one free port for each replica. Another process may take one before the replica does; then the start is repeated. */
+        static Addresses free(int replicas) throws IOException {
+            Addresses addresses = new Addresses();
+            List<ServerSocket> held = new ArrayList<>();
+            try {
+                for (int replica = 0; replica < replicas; replica++) {
+                    ServerSocket socket = new ServerSocket(0);
+                    held.add(socket);
+                    // the artifact listens for replicas one above the port that is configured for clients
+                    addresses.add(replica, LOOPBACK, socket.getLocalPort() - 1);
+                }
+            } finally {
+                for (ServerSocket socket : held) {
+                    socket.close();
+                }
+            }
+            return addresses;
+        }
+
+        void allHaveMet() {
+            met = true;
+        }
+
+        /** For whoever must wake a listener or look at its port. */
+        int listeningPort(int replica) {
+            return super.getServerToServerPort(replica);
+        }
+
+        @Override
+        public int getServerToServerPort(int replica) {
+            return met ? NOWHERE : super.getServerToServerPort(replica);
+        }
+    }
+
+    /**
+     * The group as one replica's artifact sees it. While the replicas meet it shows the artifact only whom it should act upon: the
+     * artifact connects to everybody listed, and closes everybody listed, as one with opening and closing its own port.
+     */
+    static final class ArtifactView extends ServerViewController {
+        private static final int[] NOBODY = new int[0];
+
+        private final int replica;
+        private volatile int[] listed = NOBODY;
+
+        ArtifactView(int replica, TOMConfiguration configuration) {
+            super(configuration, new MemoryBasedViewStorage());
+            this.replica = replica;
+        }
+
+        /** Its port can be opened without dialling anybody, or closed without hanging up on anybody. */
+        void listNobody() {
+            listed = NOBODY;
+        }
+
+        /** Those whom it is to dial; the others dial it, and the artifact makes no half-open link to wait for them. */
+        void listLower() {
+            listed = IntStream.range(0, replica).toArray();
+        }
+
+        void listAll() {
+            listed = getCurrentViewProcesses();
+        }
+
+        @Override
+        public int[] getCurrentViewAcceptors() {
+            int[] now = listed;
+            return now == null ? NOBODY : now; // the artifact's constructor asks before the field is set
+        }
+    }
+
+    /** Keys for the links between the replicas of one group, made for it and forgotten with it. */
+    static final class FreshKeys implements RsaKeyLoader {
+        private static final int RSA_BITS = 2_048;
+
+        private final List<KeyPair> pairs;
+
+        FreshKeys(int replicas) {
+            pairs = IntStream.range(0, replicas)
+                    .parallel()
+                    .mapToObj(replica -> generate())
+                    .toList();
+        }
+
+        private static KeyPair generate() {
+            try {
+                KeyPairGenerator generator =
+                        KeyPairGenerator.getInstance("RSA", JdkProvider.of("SunRsaSign", "KeyPairGenerator", "RSA"));
+                generator.initialize(RSA_BITS);
+                return generator.generateKeyPair();
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("expected a Java runtime with RSA", e);
+            }
+        }
+
+        @Override
+        public PublicKey loadPublicKey(int replica) {
+            return pairs.get(replica).getPublic();
+        }
+
+        @Override
+        public PrivateKey loadPrivateKey(int replica) {
+            return pairs.get(replica).getPrivate();
         }
     }
 }

@@ -2,11 +2,12 @@ package org.kingcobra.bft.internal.bftsmart;
 
 import com.google.common.base.Throwables;
 import java.util.List;
-import org.kingcobra.bft.EngineSettings;
-import org.kingcobra.bft.internal.engine.EngineProvider;
-import org.kingcobra.bft.internal.engine.EngineStartException;
-import org.kingcobra.bft.internal.engine.OrderedReplica;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineProvider;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
+import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
 import org.kingcobra.bft.model.GroupSize;
 
 /** Starts groups on the published BFT-SMaRt artifact: all replicas in this Java machine, linked over the loopback interface. */

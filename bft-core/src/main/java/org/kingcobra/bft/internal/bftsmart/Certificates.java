@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.model.GroupSize;
 
 /**

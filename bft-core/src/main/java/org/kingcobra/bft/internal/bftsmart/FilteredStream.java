@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.bftsmart;
 import java.io.PrintStream;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,6 +15,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
+import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.Lifeline;
 import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -249,5 +253,30 @@ final class Guard extends MessageHandler {
     private void drop(SystemMessage message) {
         dropped++;
         LOG.debug("replica {} dropped {} from {} ({} so far)", self, message.getClass(), message.getSender(), dropped);
+    }
+
+    /**
+     * How many bytes the queues of one replica may take: its share of the heap, since all replicas of a group live in one Java machine. The
+     * artifact itself keeps each of the last four batches three times.
+     *
+     * @param waiting requests that wait for their order
+     * @param batch envelopes that are proposed at once; a single one may be larger
+     * @param ahead proposals whose turn has not come
+     * @param kept past proposals, for those who missed them
+     */
+    record QueueBytes(long waiting, long batch, long ahead, long kept) {
+        private static final long MIB = 1L << 20;
+
+        static QueueBytes ofThisMachine(int replicas) {
+            return of(Runtime.getRuntime().maxMemory() / replicas);
+        }
+
+        static QueueBytes of(long heapShare) {
+            return new QueueBytes(
+                    Math.min(128 * MIB, heapShare / 8),
+                    Math.min(8 * MIB, heapShare / 64),
+                    Math.min(64 * MIB, heapShare / 16),
+                    Math.min(16 * MIB, heapShare / 64));
+        }
     }
 }

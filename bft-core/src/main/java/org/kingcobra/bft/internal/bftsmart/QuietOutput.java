@@ -63,4 +63,15 @@ public final class QuietOutput {
         }
         logger.setLevel(levelBefore);
     }
+
+    /** Threads, with all that they start, whose artifact is kept from printing while {@link QuietOutput} is installed. */
+    public static class QuietThreads extends ThreadGroup {
+        public QuietThreads(String name) {
+            super(name);
+        }
+
+        static boolean isCurrent() {
+            return Thread.currentThread().getThreadGroup() instanceof QuietThreads;
+        }
+    }
 }

@@ -9,7 +9,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import org.kingcobra.bft.internal.engine.EngineStartException;
+import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
 
 /**
  * All threads of one replica: each inherits this group, and that it keeps no Java machine alive, from the thread that started it.

@@ -16,6 +16,8 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 
 /**
  * Requests that wait for their order at one replica, keyed by {@link EnvelopeId}; stands in for the artifact's table of clients,

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.model.GroupSize;
 
 /**

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;

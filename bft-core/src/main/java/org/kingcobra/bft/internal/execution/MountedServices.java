@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
-import org.kingcobra.bft.StakeRegistry;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.ReplicaStatus;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;

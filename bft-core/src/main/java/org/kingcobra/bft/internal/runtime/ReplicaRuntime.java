@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.engine.OrderedReplica;
+import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.GroupStoppedException;
-import org.kingcobra.bft.ReplicaStop;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 
 /** Which replicas of a group have stopped and why, and who wants to know. */
 final class Stops {

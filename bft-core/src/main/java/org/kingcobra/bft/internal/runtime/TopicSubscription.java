@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client.Subscription;
-import org.kingcobra.bft.TopicEvent;
+import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;

@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.engine.EngineStartException;
-import org.kingcobra.bft.internal.engine.OrderedReplica;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
+import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
 import org.kingcobra.bft.model.GroupSize;
 
 class BftSmartLifecycleIT {

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EngineGuarantees.Promise;
-import org.kingcobra.bft.EngineSettings;
-import org.kingcobra.bft.internal.engine.EngineProvider;
-import org.kingcobra.bft.internal.engine.EngineStartException;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineProvider;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
 
 class BftSmartOrderIT {
     private static final int THREADS = 8;

@@ -9,6 +9,8 @@ import bftsmart.tom.leaderchange.CertifiedDecision;
 import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
+import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.Lifeline;
 import org.kingcobra.bft.model.GroupSize;
 
 /** The last gate before execution. */

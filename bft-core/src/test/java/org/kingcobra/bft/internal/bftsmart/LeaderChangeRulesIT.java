@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
 import org.kingcobra.bft.model.GroupSize;
 
 /** What replica 2 lets through of the messages that change a leader; the keys that sign are those of a running group. */

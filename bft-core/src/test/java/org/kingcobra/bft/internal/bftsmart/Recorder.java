@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.engine.OrderedReplica;
+import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
 
 /** Writes down what it is given; admits all but what begins with "forged". */
 final class Recorder implements OrderedReplica {

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 
 class RequestPoolTest {
     private static final long DUPLICATE_MILLIS = 100;

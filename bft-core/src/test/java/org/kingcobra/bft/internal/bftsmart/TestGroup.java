@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.EngineSettings;
-import org.kingcobra.bft.internal.engine.EngineStartException;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
 
 /** A running group, its recorders, and access to the artifact of any replica. */
 final class TestGroup implements AutoCloseable {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.DomainEvent;
+import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;

@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaStatus;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;

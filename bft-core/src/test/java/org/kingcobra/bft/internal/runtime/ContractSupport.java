@@ -16,7 +16,7 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.ReplicaStatus;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.TopicEvent;
+import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.Replies;
 
 class TopicSubscriptionTest {
