@@ -8,12 +8,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.kingcobra.arbiter.wire.ContradictedReply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.verify.OfflineVerifier;
+import org.kingcobra.bft.verify.OfflineVerifier.AttestedBatch;
 
 /**
  * Checks that a replica signed answers to a batch which f+1 others contradict, or nonsense, which needs no others. That proves a fault and no
@@ -23,18 +22,18 @@ public final class ReplicaFaultVerifier implements EvidenceVerifier {
     public static final String KIND = "contradicted reply";
 
     private final Genesis genesis;
-    private final Ed25519 scheme;
+    private final OfflineVerifier offline;
 
     public ReplicaFaultVerifier(Genesis genesis, Ed25519 scheme) {
         this.genesis = genesis;
-        this.scheme = scheme;
+        this.offline = new OfflineVerifier(genesis, scheme);
     }
 
     /** Evidence for attaching to a problem report: the accused replica's signed reply, and those of f+1 others. */
-    public static ByteString content(SignedReply accused, List<SignedReply> others) {
+    public static ByteString content(ByteString accused, List<ByteString> others) {
         return ContradictedReply.newBuilder()
-                .setAccused(accused.toByteString())
-                .addAllOthers(others.stream().map(SignedReply::toByteString).toList())
+                .setAccused(accused)
+                .addAllOthers(others)
                 .build()
                 .toByteString();
     }
@@ -59,56 +58,44 @@ public final class ReplicaFaultVerifier implements EvidenceVerifier {
     }
 
     /** What the accused signed is genuine evidence, also where it proves nothing to somebody who was not there. */
-    private Conclusion verify(ClientId accused, ContradictedReply evidence) throws InvalidProtocolBufferException {
-        SignedReply reply = SignedReply.parseFrom(evidence.getAccused());
+    private Conclusion verify(ClientId accused, ContradictedReply evidence) {
+        ByteString reply = evidence.getAccused();
         if (evidence.getOthersCount() == 0 && isNonsense(accused, reply)) {
             return Conclusion.fault(Subject.of("replica", genesis.replicas().indexOf(accused) + " signed nonsense"));
         }
-        Optional<Verified> answer = SignedReplies.verifyAnswer(reply, genesis, scheme)
-                .toOptional()
+        Optional<AttestedBatch> answer = offline.reply(reply)
                 .filter(signed -> genesis.replicas().get(signed.replica()).equals(accused));
         if (answer.isEmpty()) {
             return Conclusion.NOTHING;
         }
         String where = answer.get().replica() + " at sequence " + answer.get().sequence();
-        return isContradicted(Attestation.parseFrom(reply.getAttestation()), evidence.getOthersList())
+        return isContradicted(answer.get(), evidence.getOthersList())
                 ? Conclusion.fault(Subject.of("replica", where))
                 : Conclusion.UNPROVEN;
     }
 
-    private boolean isNonsense(ClientId accused, SignedReply reply) {
-        return SignedReplies.signerOfNonsense(reply, genesis, scheme)
+    private boolean isNonsense(ClientId accused, ByteString reply) {
+        return offline.signerOfNonsense(reply)
                 .filter(seat -> genesis.replicas().get(seat).equals(accused))
                 .isPresent();
     }
 
     /** Whether f+1 others agree on another root for the same batch. */
-    private boolean isContradicted(Attestation answer, List<ByteString> others) {
+    private boolean isContradicted(AttestedBatch answer, List<ByteString> others) {
         if (others.size() > genesis.size().n()) {
             return false; // each is a signature to verify, and no group has so many others
         }
         Set<Integer> contradicting = new TreeSet<>();
-        Set<ByteString> truths = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+        Set<Digest> truths = new TreeSet<>();
         for (ByteString signed : others) {
-            Optional<Attestation> other = check(signed);
+            Optional<AttestedBatch> other = offline.reply(signed).filter(batch -> !batch.isRecalled());
             if (other.isEmpty() || !contradict(answer, other.get())) {
                 return false;
             }
-            contradicting.add(other.get().getReplica());
-            truths.add(other.get().getRoot());
+            contradicting.add(other.get().replica());
+            truths.add(other.get().root());
         }
         return truths.size() == 1 && contradicting.size() >= genesis.size().oneCorrect();
-    }
-
-    private Optional<Attestation> check(ByteString bytes) {
-        try {
-            SignedReply reply = SignedReply.parseFrom(bytes);
-            boolean isValid =
-                    SignedReplies.verify(reply, genesis, scheme).toOptional().isPresent();
-            return isValid ? Optional.of(Attestation.parseFrom(reply.getAttestation())) : Optional.empty();
-        } catch (InvalidProtocolBufferException e) {
-            return Optional.empty();
-        }
     }
 
     /**
@@ -116,7 +103,7 @@ public final class ReplicaFaultVerifier implements EvidenceVerifier {
      * or two under one number, answered twice in a batch, once with what it came to and once with a refusal, and every honest
      * replica signs both.
      */
-    private static boolean contradict(Attestation one, Attestation other) {
-        return one.getSequence() == other.getSequence() && !one.getRoot().equals(other.getRoot());
+    private static boolean contradict(AttestedBatch one, AttestedBatch other) {
+        return one.sequence() == other.sequence() && !one.root().equals(other.root());
     }
 }

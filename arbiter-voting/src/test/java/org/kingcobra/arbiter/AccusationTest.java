@@ -120,8 +120,8 @@ class AccusationTest {
     void whoReportsAReplicasGenuineAnswerIsNoSlanderer() {
         Identity replica = ServiceHarness.identity("replica 0");
         ByteString content = ReplicaFaultVerifier.content(
-                ReplicaFaultVerifierTest.ofTheOnlyReplica(8, "no"),
-                List.of(ReplicaFaultVerifierTest.ofTheOnlyReplica(7, "yes")));
+                ReplicaFaultVerifierTest.ofTheOnlyReplica(8, "no").toByteString(),
+                List.of(ReplicaFaultVerifierTest.ofTheOnlyReplica(7, "yes").toByteString()));
         cloud.market(BELLA)
                 .report(new Complaint(
                         replica.id(),

@@ -89,6 +89,7 @@ class ArchitectureTest {
                     "anything of the project but the public API",
                     type -> type.getPackageName().startsWith("org.kingcobra.")
                             && !type.getPackageName().equals("org.kingcobra.bft")
+                            && !type.getPackageName().equals("org.kingcobra.bft.model")
                             && !type.getPackageName().equals("org.kingcobra.arbiter.tally")));
 
     @ArchTest
@@ -100,13 +101,12 @@ class ArchitectureTest {
             .resideInAPackage("org.kingcobra.arbiter..");
 
     @ArchTest
-    static final ArchRule NOTHING_IS_A_RUNTIME = noClasses()
+    static final ArchRule NOTHING_IMPORTS_INTERNALS = noClasses()
             .that()
             .resideInAnyPackage(OURS)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "org.kingcobra.bft.internal.runtime..", "org.kingcobra.bft.internal.bftsmart..", "bftsmart..");
+            .resideInAnyPackage("org.kingcobra.bft.internal..", "bftsmart..");
 
     @ArchTest
     static final ArchRule PACKAGES_FORM_NO_CYCLE =

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.EvidenceVerifier.Conclusion;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -113,7 +114,11 @@ class ReplicaFaultVerifierTest {
     }
 
     private Conclusion verify(int accused, SignedReply answer, SignedReply... others) {
-        return verifier.verify(REPLICAS.get(accused).id(), ReplicaFaultVerifier.content(answer, List.of(others)));
+        return verifier.verify(
+                REPLICAS.get(accused).id(),
+                ReplicaFaultVerifier.content(
+                        answer.toByteString(),
+                        Stream.of(others).map(SignedReply::toByteString).toList()));
     }
 
     private static SignedReply answer(int replica, long sequence, String result) {

@@ -19,11 +19,13 @@ class RequestArchitectureTest {
             .that()
             .resideInAPackage(MARKET)
             .should()
-            .dependOnClassesThat(describe(
-                    "the project's other packages",
-                    type -> type.getPackageName().startsWith("org.kingcobra")
-                            && !type.getPackageName()
-                                    .matches("org\\.kingcobra\\.(bft|bft\\.state|mac|request|request\\.wire)")));
+            .dependOnClassesThat(
+                    describe(
+                            "the project's other packages",
+                            type -> type.getPackageName().startsWith("org.kingcobra")
+                                    && !type.getPackageName()
+                                            .matches(
+                                                    "org\\.kingcobra\\.(bft|bft\\.model|bft\\.state|mac|request|request\\.wire)")));
 
     @ArchTest
     static final ArchRule TOUCHES_NO_THREAD_CLOCK_FILE_SOCKET_OR_CHANCE = noClasses()

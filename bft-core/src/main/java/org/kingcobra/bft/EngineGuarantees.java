@@ -10,22 +10,24 @@ import java.util.List;
  * @param engine the name that is printed in {@code engine NAME}
  * @param crashes how many of the replicas may stop for ever, once all have met
  * @param promises what holds beyond a correct order among correct replicas
+ * @param durability where this group keeps its state
  */
-public record EngineGuarantees(String engine, int crashes, List<Promise> promises) {
+public record EngineGuarantees(String engine, int crashes, List<Promise> promises, Durability durability) {
     /** One thing an engine may promise. */
     public enum Promise {
-        /** No two correct replicas execute different batches at one sequence, although f replicas lie. */
-        AGREEMENT_UNDER_BYZANTINE_REPLICAS("no two correct replicas execute different batches although f replicas lie"),
+        /** No two correct replicas execute different batches at one sequence, although f replicas are Byzantine. */
+        AGREEMENT_UNDER_BYZANTINE_REPLICAS(
+                "no two correct replicas execute different batches although f replicas are Byzantine"),
         /** A command that its client did not sign is executed nowhere. */
         FORGED_COMMANDS_NEVER_EXECUTE("a command that its client did not sign is executed nowhere"),
-        /** The group goes on ordering although f replicas lie. */
-        LIVENESS_UNDER_BYZANTINE_REPLICAS("the group goes on although f replicas lie"),
+        /** The group goes on ordering although f replicas are Byzantine. */
+        LIVENESS_UNDER_BYZANTINE_REPLICAS("the group goes on although f replicas are Byzantine"),
         /** n-f replicas can start and order before the others come. */
         STARTS_WITH_A_QUORUM("n-f replicas can start alone"),
         /** A replica that crashed can come back and catch up. */
         CRASHED_REPLICA_REJOINS("a replica that crashed can come back"),
-        /** The whole group can stop and resume from its disks. */
-        RESTARTS_FROM_DISK("the whole group can resume from its disks");
+        /** A group in a folder can stop as a whole and resume from its disks. */
+        RESTARTS_FROM_DISK("a group in a folder can resume from its disks");
 
         private final String sentence;
 
@@ -46,13 +48,20 @@ public record EngineGuarantees(String engine, int crashes, List<Promise> promise
         return promises.contains(promise);
     }
 
-    /** One line for each promise, kept or declined. */
+    /** One line for each promise, kept or declined, and one that says where the state lives. */
     public List<String> describe() {
         List<String> lines = new ArrayList<>();
         lines.add("tolerates " + crashes + " crashed");
         for (Promise promise : Promise.values()) {
             lines.add((promises(promise) ? "promised: " : "not promised: ") + promise.sentence());
         }
+        lines.add(
+                switch (durability) {
+                    case MEMORY -> "state: in memory; it ends when the group ends";
+                    case ASYNC ->
+                        "state: in a folder; it survives closing the group, but not a crash of more than f replicas";
+                    case DURABLE -> "state: in a folder; acknowledged commands survive a crash of all replicas";
+                });
         return lines;
     }
 }

@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
-import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -21,7 +19,6 @@ import org.kingcobra.bft.model.Identity;
  * @param nonce of the genesis; empty draws one
  * @param replicas their identities by seat; empty generates them
  * @param folder where replicas keep their files; empty keeps everything in memory
- * @param links wraps the links of the group, so that tests can put faults between
  */
 public record GroupOptions(
         Optional<String> engine,
@@ -31,8 +28,7 @@ public record GroupOptions(
         ClientOptions client,
         Optional<ByteString> nonce,
         List<Identity> replicas,
-        Optional<Folder> folder,
-        UnaryOperator<Links> links) {
+        Optional<Folder> folder) {
 
     public static final GroupOptions DEFAULT = new GroupOptions(
             Optional.empty(),
@@ -42,8 +38,7 @@ public record GroupOptions(
             ClientOptions.DEFAULT,
             Optional.empty(),
             List.of(),
-            Optional.empty(),
-            UnaryOperator.identity());
+            Optional.empty());
 
     /**
      * A group's folder. It holds the nonce, the replicas' private keys, readable by their owner alone, and a folder a replica.
@@ -71,36 +66,30 @@ public record GroupOptions(
 
     public GroupOptions withFolder(Path path, Durability durability) {
         Optional<Folder> in = Optional.of(new Folder(path, durability));
-        return new GroupOptions(engine, settings, clock, clockPeriodMillis, client, nonce, replicas, in, links);
+        return new GroupOptions(engine, settings, clock, clockPeriodMillis, client, nonce, replicas, in);
     }
 
     public GroupOptions withEngine(String name) {
-        return new GroupOptions(
-                Optional.of(name), settings, clock, clockPeriodMillis, client, nonce, replicas, folder, links);
+        return new GroupOptions(Optional.of(name), settings, clock, clockPeriodMillis, client, nonce, replicas, folder);
     }
 
     public GroupOptions withSettings(EngineSettings newSettings) {
-        return new GroupOptions(engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder, links);
+        return new GroupOptions(engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder);
     }
 
     /** Replicas read this clock, and tell it only when {@link org.kingcobra.bft.ReplicaGroup#tellTime()} asks. */
     public GroupOptions withManualClock(LongSupplier newClock) {
-        return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder, links);
+        return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder);
     }
 
     public GroupOptions withClient(ClientOptions newClient) {
-        return new GroupOptions(engine, settings, clock, clockPeriodMillis, newClient, nonce, replicas, folder, links);
+        return new GroupOptions(engine, settings, clock, clockPeriodMillis, newClient, nonce, replicas, folder);
     }
 
     /** The same group again: equal nonces and keys give equal genesis and equal signatures. */
     public GroupOptions withGenesis(ByteString newNonce, List<Identity> newReplicas) {
         return new GroupOptions(
-                engine, settings, clock, clockPeriodMillis, client, Optional.of(newNonce), newReplicas, folder, links);
-    }
-
-    /** What the replicas send each other and their clients goes through what this makes of the group's own links. */
-    public GroupOptions withLinks(UnaryOperator<Links> newLinks) {
-        return new GroupOptions(engine, settings, clock, clockPeriodMillis, client, nonce, replicas, folder, newLinks);
+                engine, settings, clock, clockPeriodMillis, client, Optional.of(newNonce), newReplicas, folder);
     }
 
     /**

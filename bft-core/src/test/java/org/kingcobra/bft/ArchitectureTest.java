@@ -2,27 +2,30 @@ package org.kingcobra.bft;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noCodeUnits;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitCallTarget;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.order.Message;
+import java.util.stream.Stream;
 
 /** The package table, held by a test: who may touch the world outside, and who may know whom. */
 @AnalyzeClasses(
@@ -31,77 +34,73 @@ import org.kingcobra.bft.internal.order.Message;
 class ArchitectureTest {
     private static final String ROOT = "org.kingcobra.bft";
     private static final String CRYPTO = ROOT + ".crypto";
+    private static final String INTERNAL = ROOT + ".internal";
+
+    /** The user API, and the service API beside it. */
+    private static final String[] API = {ROOT, ROOT + ".model", CRYPTO, ROOT + ".state", ROOT + ".verify"};
 
     /** Packages whose code must give equal effects for equal input, on every replica. */
     private static final String[] REPLICATED = {
         ROOT,
+        ROOT + ".model..",
         ROOT + ".state..",
-        ROOT + ".time..",
-        ROOT + ".host..",
-        ROOT + ".order..",
-        ROOT + ".transfer..",
-        ROOT + ".log.."
+        ROOT + ".verify..",
+        INTERNAL + ".execution..",
+        INTERNAL + ".order..",
+        INTERNAL + ".transfer..",
+        INTERNAL + ".log.."
     };
 
     /** Packages without threads, clocks, chance, files or sockets; crypto may draw keys (decision 0003). */
     private static final String[] PURE = {
         ROOT,
+        ROOT + ".model..",
         ROOT + ".state..",
-        ROOT + ".time..",
-        ROOT + ".host..",
-        ROOT + ".reply..",
-        ROOT + ".client..",
-        ROOT + ".order..",
-        ROOT + ".transfer..",
-        ROOT + ".log..",
-        ROOT + ".replica..",
-        ROOT + ".engine..",
+        ROOT + ".verify..",
+        INTERNAL + ".execution..",
+        INTERNAL + ".client..",
+        INTERNAL + ".order..",
+        INTERNAL + ".transfer..",
+        INTERNAL + ".log..",
+        INTERNAL + ".replica..",
+        INTERNAL + ".engine..",
         CRYPTO + ".."
     };
 
-    /** Which packages of this module each one may know; {@code wire} is generated. */
-    private static final Map<String, Set<String>> MAY_KNOW = new TreeMap<>(Map.ofEntries(
-            Map.entry("", Set.of("state")), // a mount makes a service in a state space
-            Map.entry(".wire", Set.of()),
-            Map.entry(".state", Set.of("", "wire")),
-            Map.entry(".engine", Set.of("")),
-            Map.entry(".crypto", Set.of("")),
-            Map.entry(".time", Set.of("")),
-            Map.entry(".host", Set.of("", "state", "engine", "crypto", "time", "order", "wire")),
-            Map.entry(".reply", Set.of("", "host", "wire")),
-            Map.entry(".client", Set.of("", "host", "reply", "wire")),
-            Map.entry(".order", Set.of("", "crypto", "wire")),
-            Map.entry(".transfer", Set.of("", "state", "order", "wire")),
-            Map.entry(".log", Set.of("", "state", "order", "wire")),
-            Map.entry(".replica", Set.of("", "state", "engine", "crypto", "host", "order", "transfer", "log", "wire")),
-            Map.entry(".bftsmart", Set.of("", "engine")),
+    /** Which packages each one may know beside {@code model}, by the last part of their names; {@code wire} is generated. */
+    private static final Map<String, String> MAY_KNOW = new TreeMap<>(Map.ofEntries(
+            Map.entry(ROOT + ".model", ""),
+            Map.entry(CRYPTO, ""),
+            Map.entry(ROOT + ".state", "wire"),
+            Map.entry(ROOT, "crypto state"),
+            Map.entry(ROOT + ".verify", "bft crypto execution wire"),
+            Map.entry(INTERNAL + ".wire", ""),
+            Map.entry(INTERNAL + ".engine", "bft"),
+            Map.entry(INTERNAL + ".order", "crypto wire"),
+            Map.entry(INTERNAL + ".execution", "bft crypto engine order state wire"),
+            Map.entry(INTERNAL + ".client", "bft crypto execution order wire"),
+            Map.entry(INTERNAL + ".transfer", "order state wire"),
+            Map.entry(INTERNAL + ".log", "bft order state wire"),
+            Map.entry(INTERNAL + ".replica", "bft crypto engine execution log order state transfer wire"),
+            Map.entry(INTERNAL + ".bftsmart", "bft engine"),
             Map.entry(
-                    ".runtime",
-                    Set.of(
-                            "",
-                            "client",
-                            "crypto",
-                            "engine",
-                            "host",
-                            "log",
-                            "order",
-                            "replica",
-                            "reply",
-                            "state",
-                            "transfer",
-                            "wire"))));
+                    INTERNAL + ".runtime",
+                    "bft client crypto engine execution log order replica state transfer wire")));
 
     /** The files below the pure log, and the thread that writes them. */
     private static final DescribedPredicate<JavaClass> REAL_FILES = named(
             "the log's real files",
             type -> type.getName()
-                    .matches(ROOT.replace(".", "\\.") + "\\.log\\.(FileStorage|ReplicaFolder|GrowingFile)(\\$.*)?"));
+                    .matches(
+                            INTERNAL.replace(".", "\\.") + "\\.log\\.(FileStorage|ReplicaFolder|GrowingFile)(\\$.*)?"));
 
     @ArchTest
     static final ArchRule NO_THREADS_OR_CLOCKS_IN_PURE_PACKAGES = noClasses()
             .that()
             .resideInAnyPackage(PURE)
             .and(not(REAL_FILES))
+            .and()
+            .doNotHaveFullyQualifiedName(ROOT + ".GroupOptions") // names the default clock
             .should()
             .dependOnClassesThat(named(
                     "threads, executors and clocks",
@@ -126,7 +125,7 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage(PURE)
             .and()
-            .doNotHaveFullyQualifiedName(CRYPTO + ".Identities") // draws keys and nonces
+            .doNotHaveFullyQualifiedName(ROOT + ".Identities") // draws keys and nonces
             .and()
             .doNotHaveFullyQualifiedName(CRYPTO + ".KeyFiles") // draws salts and serial numbers
             .should()
@@ -145,6 +144,7 @@ class ArchitectureTest {
             .resideInAnyPackage(PURE)
             .and()
             .doNotHaveFullyQualifiedName(CRYPTO + ".KeyFiles")
+            .and(not(belongToAnyOf(ClientFolder.class, GroupOptions.class))) // the user's folders
             .and(not(REAL_FILES))
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net..")
@@ -170,7 +170,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_JAVA_SERIALIZATION = classes()
             .that()
-            .resideOutsideOfPackages(ROOT + ".wire..", ROOT + ".bftsmart..")
+            .resideOutsideOfPackages(INTERNAL + ".wire..", INTERNAL + ".bftsmart..")
             .and()
             .areNotEnums()
             .and()
@@ -186,13 +186,13 @@ class ArchitectureTest {
                     type -> type.getRawInterfaces().stream()
                             .anyMatch(declared -> declared.isEquivalentTo(Serializable.class))))
             .should()
-            .resideInAPackage(ROOT + ".bftsmart..")
+            .resideInAPackage(INTERNAL + ".bftsmart..")
             .allowEmptyShould(true);
 
     @ArchTest
     static final ArchRule THE_ARTIFACT_IS_KNOWN_TO_ITS_ADAPTER_ONLY = noClasses()
             .that()
-            .resideOutsideOfPackage(ROOT + ".bftsmart..")
+            .resideOutsideOfPackage(INTERNAL + ".bftsmart..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("bftsmart..");
@@ -202,22 +202,21 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES_BETWEEN_PACKAGES =
-            slices().matching(ROOT + ".(*)..").should().beFreeOfCycles();
+            slices().matching("org.kingcobra.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static void packagesKnowOnlyThoseBelowThem(JavaClasses classes) {
         MAY_KNOW.forEach((from, known) -> {
-            String[] allowed = known.stream()
-                    .map(name -> name.isEmpty() ? ROOT : ROOT + "." + name)
+            String[] allowed = Stream.of(("model " + known).split(" "))
+                    .map(name -> ".." + name)
                     .toArray(String[]::new);
             noClasses()
                     .that()
-                    .resideInAPackage(ROOT + from)
+                    .resideInAPackage(from)
                     .should()
                     .dependOnClassesThat(resideInAnyPackage(ROOT + "..")
-                            .and(not(resideInAnyPackage(ROOT + from)))
+                            .and(not(resideInAnyPackage(from)))
                             .and(not(resideInAnyPackage(allowed))))
-                    .allowEmptyShould(true)
                     .check(classes);
         });
     }
@@ -228,18 +227,28 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(ROOT + "..")
                 .should()
-                .resideInAnyPackage(
-                        MAY_KNOW.keySet().stream().map(name -> ROOT + name).toArray(String[]::new))
+                .resideInAnyPackage(MAY_KNOW.keySet().toArray(String[]::new))
                 .check(classes);
     }
 
     @ArchTest
-    static void eachMessageOfTheProtocolHasAHandlerThatIsNamedAfterIt(JavaClasses classes) {
-        for (Class<?> message : Message.class.getPermittedSubclasses()) {
-            String handler = ROOT + ".order." + message.getSimpleName() + "Handler";
-            assertTrue(classes.contain(handler), handler);
-        }
-    }
+    static final ArchRule THE_USER_API_EXPOSES_NO_INTERNALS = noCodeUnits()
+            .that()
+            .arePublic()
+            .and()
+            .areDeclaredInClassesThat()
+            .arePublic()
+            .and()
+            .areDeclaredInClassesThat()
+            .resideInAnyPackage(ROOT, ROOT + ".verify")
+            .should(ArchCondition.from(DescribedPredicate.describe(
+                    "name an internal type",
+                    (JavaCodeUnit unit) ->
+                            unit.getAllInvolvedRawTypes().stream().anyMatch(resideInAnyPackage(INTERNAL + "..")))));
+
+    @ArchTest
+    static final ArchRule ALL_ELSE_IS_INTERNAL =
+            classes().that().resideOutsideOfPackages(API).should().resideInAPackage(INTERNAL + "..");
 
     private static boolean isSalted(CodeUnitCallTarget target) {
         JavaClass owner = target.getOwner();

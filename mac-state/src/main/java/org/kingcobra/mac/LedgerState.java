@@ -3,16 +3,14 @@ package org.kingcobra.mac;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.ImmutableLongArray;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopKind;
@@ -110,14 +108,7 @@ final class LedgerState {
     /** The id of the group that this ledger belongs to, as the signer of a command named it. */
     ByteString group(Ordered command) {
         if (group.isEmpty()) {
-            try {
-                ByteString envelope = command.origin().envelope();
-                group = EnvelopeBody.parseFrom(
-                                SignedEnvelope.parseFrom(envelope).getBody())
-                        .getGroup();
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("expected a command in its envelope", e);
-            }
+            group = OfflineVerifier.groupOf(command).bytes();
         }
         return group;
     }

@@ -87,6 +87,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
+                    "org.kingcobra.bft.internal..",
                     "org.kingcobra.fusion..",
                     "org.kingcobra.request..",
                     "org.kingcobra.arbiter..",

@@ -245,7 +245,7 @@ public final class ArbiterCosts {
                 .setLeaf(leaf)
                 .setLeafCount(1)
                 .build();
-        return ReplicaFaultVerifier.content(answer, List.of(answer));
+        return ReplicaFaultVerifier.content(answer.toByteString(), List.of(answer.toByteString()));
     }
 
     private static ClientId stranger(int number) {

@@ -2,7 +2,6 @@ package org.kingcobra.fusion.service;
 
 import static org.kingcobra.fusion.service.FusionLimits.ROUNDS_PER_COMMAND_MAX;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeSet;
@@ -10,9 +9,8 @@ import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 import org.kingcobra.fusion.wire.CountedReading;
@@ -154,22 +152,12 @@ final class Submitting {
         }
         state.work.spend(
                 FusionLimits.SIGNATURE_STEPS + cause.origin().envelope().size() / BYTES_PER_STEP);
-        if (!proof.isAgainst(told.sensor(), groupOf(cause), Ed25519.fastest())) {
+        if (!proof.isAgainst(told.sensor(), OfflineVerifier.groupOf(cause), Ed25519.fastest())) {
             return Reply.refused(FusionStatus.SIGNATURE_DOES_NOT_VERIFY);
         }
         SensorKey key = channel.get().key(sensor.getAsInt());
         state.book.setRecord(key, state.book.record(key).plus(Counts.EQUIVOCATED));
         state.book.accuse(key, AccusationKind.EQUIVOCATION, told.reading().round(), proof.encode(), context);
         return Reply.DONE;
-    }
-
-    /** The host executes nothing but envelopes that name its own group. */
-    private static Digest groupOf(Ordered command) {
-        try {
-            SignedEnvelope envelope = SignedEnvelope.parseFrom(command.origin().envelope());
-            return new Digest(EnvelopeBody.parseFrom(envelope.getBody()).getGroup());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected a command in the envelope that brought it", e);
-        }
     }
 }

@@ -18,10 +18,7 @@ class ServiceArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    "org.kingcobra.bft.internal.runtime..",
-                    "org.kingcobra.bft.net..",
-                    "org.kingcobra.bft.internal.bftsmart..",
-                    "org.kingcobra.bft.internal.engine..",
+                    "org.kingcobra.bft.internal..",
                     "org.kingcobra.mac..",
                     "org.kingcobra.request..",
                     "org.kingcobra.arbiter..");

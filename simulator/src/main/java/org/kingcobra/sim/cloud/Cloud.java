@@ -12,7 +12,7 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.runtime.GroupLauncher;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
@@ -64,10 +64,10 @@ public final class Cloud {
         GroupOptions options = GroupOptions.DEFAULT
                 .withManualClock(clock)
                 .withSettings(EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
-                .withGenesis(company.genesis().nonce(), company.replicas())
-                .withLinks(direct -> new LyingReplica(cast, company, direct));
+                .withGenesis(company.genesis().nonce(), company.replicas());
         options = engine.map(options::withEngine).orElse(options);
-        try (ReplicaGroup group = Replicas.embedded(Cast.REPLICAS, options, mounts())) {
+        try (ReplicaGroup group = GroupLauncher.embedded(
+                Cast.REPLICAS, options, direct -> new LyingReplica(cast, company, direct), mounts())) {
             company.join(group);
             return play(new Scene(cast, company, group, clock, new Story(listener)));
         }

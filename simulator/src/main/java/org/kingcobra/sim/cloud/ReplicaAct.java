@@ -2,9 +2,6 @@ package org.kingcobra.sim.cloud;
 
 import static org.kingcobra.sim.cloud.Scene.await;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,7 +9,6 @@ import java.util.TreeSet;
 import org.kingcobra.arbiter.ArbiterCommands;
 import org.kingcobra.arbiter.ReplicaFaultVerifier;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
 
@@ -49,23 +45,9 @@ final class ReplicaAct {
                 Optional.empty(),
                 List.of(ArbiterCommands.attachment(
                         ReplicaFaultVerifier.KIND,
-                        ReplicaFaultVerifier.content(parse(fault.evidence()), parse(fault)))));
+                        ReplicaFaultVerifier.content(fault.evidence(), fault.contradictedBy()))));
         var answer = await(new MarketClient(scene.client(REPORTER)).report(complaint));
         scene.story()
                 .tell("%-9s reports %s: %s", REPORTER, accused, answer.status().name());
-    }
-
-    private static List<SignedReply> parse(ReplicaFault fault) {
-        List<SignedReply> others = new ArrayList<>();
-        fault.contradictedBy().forEach(other -> others.add(parse(other)));
-        return others;
-    }
-
-    private static SignedReply parse(ByteString reply) {
-        try {
-            return SignedReply.parseFrom(reply);
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError("the client has parsed it before", e);
-        }
     }
 }

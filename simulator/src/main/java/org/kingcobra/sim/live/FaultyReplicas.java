@@ -17,12 +17,12 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.runtime.GroupLauncher;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
@@ -81,8 +81,7 @@ public final class FaultyReplicas implements AutoCloseable {
                 TimeUnit.MILLISECONDS.toMicros(options.settings().leaderTimeoutMillis()),
                 usual.statusMicros(),
                 usual.idleStatusMicros());
-        group = Replicas.embedded(
-                n, options.withGenesis(Identities.nonce(), identities).withLinks(Tapped::new), mounts);
+        group = GroupLauncher.embedded(n, options.withGenesis(Identities.nonce(), identities), Tapped::new, mounts);
     }
 
     /** Starts a group of n replicas, none of which is faulty yet. */

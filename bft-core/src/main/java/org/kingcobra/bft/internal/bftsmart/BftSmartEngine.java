@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
@@ -92,7 +93,8 @@ final class BftSmartEngine implements OrderingEngine {
         return new EngineGuarantees(
                 BftSmartProvider.NAME,
                 size.f(),
-                List.of(Promise.AGREEMENT_UNDER_BYZANTINE_REPLICAS, Promise.FORGED_COMMANDS_NEVER_EXECUTE));
+                List.of(Promise.AGREEMENT_UNDER_BYZANTINE_REPLICAS, Promise.FORGED_COMMANDS_NEVER_EXECUTE),
+                Durability.MEMORY);
     }
 
     /** Hashed and encoded once for all replicas. */

@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.bftsmart;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import java.util.List;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
@@ -14,9 +16,11 @@ import org.kingcobra.bft.model.GroupSize;
 public final class BftSmartProvider implements EngineProvider {
     static final String NAME = "bftsmart";
 
-    /** Dependencies of bft-core, which a project may have excluded. */
-    private static final String ARTIFACTS =
-            "com.jd.blockchain:bft-smart, io.netty:netty-codec and commons-codec:commons-codec";
+    /** Optional dependencies of bft-core, each with one of its classes. */
+    private static final ImmutableMap<String, String> ARTIFACTS = ImmutableMap.of(
+            "com.jd.blockchain:bft-smart", "bftsmart/tom/ServiceReplica.class",
+            "io.netty:netty-codec", "io/netty/handler/codec/ByteToMessageDecoder.class",
+            "commons-codec:commons-codec", "org/apache/commons/codec/binary/Base64.class");
 
     private static final int REPLICAS_MIN = 4;
 
@@ -26,11 +30,26 @@ public final class BftSmartProvider implements EngineProvider {
     }
 
     @Override
+    public boolean isAvailable() {
+        return missingArtifacts().isEmpty();
+    }
+
+    private static List<String> missingArtifacts() {
+        ClassLoader loader = BftSmartProvider.class.getClassLoader();
+        return List.copyOf(Maps.filterValues(ARTIFACTS, file -> loader.getResource(file) == null)
+                .keySet());
+    }
+
+    @Override
     public OrderingEngine start(List<? extends OrderedReplica> replicas, EngineSettings settings)
             throws EngineStartException {
         if (replicas.size() < REPLICAS_MIN) {
             throw new EngineStartException("expected at least " + REPLICAS_MIN
                     + " replicas, as fewer tolerate no fault, got " + replicas.size());
+        }
+        if (!isAvailable()) {
+            throw new EngineStartException("expected " + String.join(", ", missingArtifacts())
+                    + " on the class path: add these optional dependencies to your project, or use the default engine");
         }
         try {
             return BftSmartEngine.start(
@@ -38,7 +57,7 @@ public final class BftSmartProvider implements EngineProvider {
         } catch (EngineStartException | NoClassDefFoundError e) {
             if (Throwables.getCausalChain(e).stream().anyMatch(NoClassDefFoundError.class::isInstance)) {
                 throw new EngineStartException(
-                        "expected " + ARTIFACTS + " on the class path, got " + Throwables.getRootCause(e), e);
+                        "expected " + ARTIFACTS.keySet() + " on the class path, got " + Throwables.getRootCause(e), e);
             }
             throw e;
         }

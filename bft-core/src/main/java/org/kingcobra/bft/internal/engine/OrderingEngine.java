@@ -30,6 +30,9 @@ public interface OrderingEngine extends AutoCloseable {
         /** The engine's name, as printed and as chosen by, such as {@code bftsmart}. */
         String name();
 
+        /** Whether the optional dependencies of the engine are on the class path. */
+        boolean isAvailable();
+
         /**
          * Starts one ordering layer for each replica and returns when the group can order.
          *

@@ -44,7 +44,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     private static final long TIMER_MILLIS = 50;
 
     private final Genesis genesis;
-    private final List<? extends EmbeddedReplica> replicas;
+    final List<? extends EmbeddedReplica> replicas;
     private final OrderingEngine engine;
     private final ClientOptions clientOptions;
     private final HeapShares heap;
@@ -183,21 +183,6 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     /** The first readings; whether or not the thread is interrupted. */
     void agreeOnTime() {
         clocks.tellNow().forEach(CompletableFuture::join);
-    }
-
-    /** Lets one replica tell any time at all, for tests. */
-    CompletableFuture<Reply> tellTime(int replica, long epochMicros) {
-        return clocks.tell(replica, epochMicros);
-    }
-
-    /** Hears what replicas answer to an identity without a client, for tests. */
-    void listen(ClientId client, ReplySink sink) {
-        replicas.forEach(replica -> replica.replies.attach(client, sink));
-    }
-
-    /** Hands any bytes to one replica alone, for tests. */
-    void submitRaw(int replica, ByteString envelope) {
-        engine.submit(replica, envelope);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.GroupOptions;
@@ -31,6 +32,11 @@ import org.kingcobra.bft.model.Identity;
 public final class GroupLauncher implements Replicas.Launcher {
     @Override
     public ReplicaGroup embedded(int n, GroupOptions options, Mount... mounts) {
+        return embedded(n, options, UnaryOperator.identity(), mounts);
+    }
+
+    /** Starts a group whose messages pass through a wrapper of its links. The simulator injects faults there. */
+    public static ReplicaGroup embedded(int n, GroupOptions options, UnaryOperator<Links> wrapper, Mount... mounts) {
         GroupSize size = new GroupSize(n);
         List<Identity> identities = identities(size, options);
         Genesis genesis = new Genesis(
@@ -40,16 +46,16 @@ public final class GroupLauncher implements Replicas.Launcher {
         EmbeddedGroup group;
         if (!engine.equals(SmartEngine.NAME)) {
             checkArgument(options.folder().isEmpty(), "expected engine %s for a group in a folder", SmartEngine.NAME);
-            group = ordered(engine, genesis, identities, options, List.of(mounts));
+            group = ordered(genesis, identities, options, List.of(mounts), wrapper);
         } else if (options.folder().isEmpty()) {
-            group = smart(genesis, identities, options, List.of(mounts));
+            group = smart(genesis, identities, options, List.of(mounts), wrapper);
         } else {
             GroupFolder folder = GroupFolder.open(options.folder().get().path(), genesis, identities);
             if (options.nonce().isPresent() && !folder.genesis().equals(genesis)) {
                 throw new GroupStartException(
                         "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());
             }
-            group = smart(folder.genesis(), folder.identities(), options, List.of(mounts));
+            group = smart(folder.genesis(), folder.identities(), options, List.of(mounts), wrapper);
         }
         try {
             group.agreeOnTime();
@@ -61,9 +67,13 @@ public final class GroupLauncher implements Replicas.Launcher {
     }
 
     private static EmbeddedGroup smart(
-            Genesis genesis, List<Identity> identities, GroupOptions options, List<Mount> mounts) {
+            Genesis genesis,
+            List<Identity> identities,
+            GroupOptions options,
+            List<Mount> mounts,
+            UnaryOperator<Links> wrapper) {
         List<SmartReplica> replicas = new ArrayList<>();
-        Links links = options.links().apply(new DirectLinks(replicas));
+        Links links = wrapper.apply(new DirectLinks(replicas));
         for (int seat = 0; seat < identities.size(); seat++) {
             replicas.add(new SmartReplica(new Member(genesis, seat, identities.get(seat)), mounts, options, links));
         }
@@ -94,12 +104,17 @@ public final class GroupLauncher implements Replicas.Launcher {
     }
 
     private static EmbeddedGroup ordered(
-            String engine, Genesis genesis, List<Identity> identities, GroupOptions options, List<Mount> mounts) {
-        Links links = options.links().apply(new DirectLinks(List.of())); // the engine has links of its own
+            Genesis genesis,
+            List<Identity> identities,
+            GroupOptions options,
+            List<Mount> mounts,
+            UnaryOperator<Links> wrapper) {
+        Links links = wrapper.apply(new DirectLinks(List.of())); // the engine has links of its own
         List<ReplicaRuntime> replicas = IntStream.range(0, identities.size())
                 .mapToObj(seat -> new ReplicaRuntime(new Member(genesis, seat, identities.get(seat)), mounts, links))
                 .toList();
-        return new EmbeddedGroup(genesis, replicas, start(replicas, engine, options.settings()), options);
+        return new EmbeddedGroup(
+                genesis, replicas, start(replicas, options.engine().orElseThrow(), options.settings()), options);
     }
 
     @Override
@@ -108,7 +123,9 @@ public final class GroupLauncher implements Replicas.Launcher {
     }
 
     private static List<String> engineNames() {
-        return Stream.concat(Stream.of(SmartEngine.NAME), providers().stream().map(EngineProvider::name))
+        return Stream.concat(
+                        Stream.of(SmartEngine.NAME),
+                        providers().stream().filter(EngineProvider::isAvailable).map(EngineProvider::name))
                 .toList();
     }
 

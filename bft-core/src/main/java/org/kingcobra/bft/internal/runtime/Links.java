@@ -2,12 +2,11 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
 import java.util.function.Consumer;
-import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**
  * How messages travel in an embedded group. A test wraps the group's own links to put faults between: it loses, delays or changes what
- * passes ({@link GroupOptions#withLinks}). Called on the threads of replicas and clients: must not block.
+ * passes ({@link GroupLauncher}). Called on the threads of replicas and clients: must not block.
  */
 public interface Links {
     /** What a message between replicas is about. */

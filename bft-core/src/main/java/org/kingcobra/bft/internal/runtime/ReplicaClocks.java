@@ -71,7 +71,7 @@ final class ReplicaClocks {
         return told;
     }
 
-    CompletableFuture<Reply> tell(int replica, long epochMicros) {
+    private CompletableFuture<Reply> tell(int replica, long epochMicros) {
         return replicas.get(replica).submitAsReplica(HostCommands.clockReading(epochMicros));
     }
 }

@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions;
@@ -23,13 +23,13 @@ final class SmartEngine implements OrderingEngine {
     private final List<SmartReplica> replicas;
     private final Links links;
     private final int envelopeBytesMax;
-    private final boolean isInFolder;
+    private final Durability durability;
 
     SmartEngine(List<SmartReplica> replicas, Links links, GroupOptions options) {
         this.replicas = replicas;
         this.links = links;
         this.envelopeBytesMax = options.settings().envelopeBytesMax();
-        this.isInFolder = options.folder().isPresent();
+        this.durability = options.folder().map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
         replicas.forEach(SmartReplica::start);
     }
 
@@ -63,11 +63,8 @@ final class SmartEngine implements OrderingEngine {
 
     @Override
     public EngineGuarantees guarantees() {
-        EnumSet<Promise> promises = EnumSet.allOf(Promise.class);
-        if (!isInFolder) {
-            promises.remove(Promise.RESTARTS_FROM_DISK);
-        }
-        return new EngineGuarantees(NAME, new GroupSize(replicas.size()).f(), List.copyOf(promises));
+
+        return new EngineGuarantees(NAME, new GroupSize(replicas.size()).f(), List.of(Promise.values()), durability);
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.runtime.Counter;
 /** A project that excludes what the engine needs is told what is missing. */
 class MissingArtifactsIT {
     @ParameterizedTest
-    @ValueSource(strings = {"bft-smart", "commons-codec"})
+    @ValueSource(strings = {"bft-smart", "netty-codec", "commons-codec"})
     void aGroupThatLacksAnArtifactOfItsEngineNamesIt(String artifact) throws Exception {
         try (URLClassLoader project =
                 new URLClassLoader(classPathWithout(artifact), ClassLoader.getPlatformClassLoader())) {

@@ -101,7 +101,7 @@ abstract class CallersContract extends FaultyReplicaContract {
     @Test
     void whoIsInterruptedIsToldThatTheOutcomeIsOpenAndCanAskAgain() throws InterruptedException {
         Gate gate = new Gate();
-        try (ContractGroup contract = start(engine().withLinks(FaultyAnswers.links(gate)));
+        try (ContractGroup contract = start(engine(), gate);
                 Client client = contract.client()) {
             gate.shut.set(true);
             Caller caller = new Caller(client, "open");
@@ -120,8 +120,7 @@ abstract class CallersContract extends FaultyReplicaContract {
     void whoIsInterruptedBeforeAnythingWasSentIsToldSo() throws InterruptedException {
         Gate gate = new Gate();
         ClientOptions oneByOne = ClientOptions.DEFAULT.withEnvelopes(1, 1);
-        try (ContractGroup contract =
-                        start(engine().withLinks(FaultyAnswers.links(gate)).withClient(oneByOne));
+        try (ContractGroup contract = start(engine().withClient(oneByOne), gate);
                 Client client = contract.client()) {
             gate.shut.set(true);
             CompletableFuture<Reply> first = client.submit(Chronicle.TAG, Chronicle.line("first"));

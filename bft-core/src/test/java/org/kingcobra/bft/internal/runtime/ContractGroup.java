@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
-import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
@@ -38,12 +38,17 @@ final class ContractGroup implements AutoCloseable {
     private final List<Integer> crashed = new CopyOnWriteArrayList<>();
 
     ContractGroup(int n, GroupOptions options) {
+        this(n, options, UnaryOperator.identity());
+    }
+
+    ContractGroup(int n, GroupOptions options, UnaryOperator<Links> links) {
         GroupOptions known = options.folder().isPresent() // which says whose group it is
                 ? options
                 : options.withGenesis(
                         Identities.nonce(),
                         IntStream.range(0, n).mapToObj(ContractGroup::replica).toList());
-        group = (EmbeddedGroup) Replicas.embedded(n, known.withManualClock(clockMicros::get), Chronicle.MOUNT);
+        group = (EmbeddedGroup)
+                GroupLauncher.embedded(n, known.withManualClock(clockMicros::get), links, Chronicle.MOUNT);
     }
 
     static Identity replica(int seat) {
@@ -99,13 +104,14 @@ final class ContractGroup implements AutoCloseable {
     }
 
     void submitToAll(ByteString envelope) {
-        running().forEach(replica -> group.submitRaw(replica, envelope));
+        group.submitToAll(envelope);
     }
 
     /** All that replicas answer to an identity that has no client. */
     List<Heard> listen(Identity who) {
         List<Heard> heard = new CopyOnWriteArrayList<>();
-        group.listen(who.id(), (replica, reply) -> heard.add(new Heard(replica, reply)));
+        ReplySink sink = (replica, reply) -> heard.add(new Heard(replica, reply));
+        group.replicas.forEach(replica -> replica.replies.attach(who.id(), sink));
         return heard;
     }
 

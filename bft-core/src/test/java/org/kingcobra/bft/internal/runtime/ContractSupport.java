@@ -50,6 +50,10 @@ abstract class ContractSupport {
         return new ContractGroup(replicas(), options);
     }
 
+    final ContractGroup start(GroupOptions options, FaultyAnswers answers) {
+        return new ContractGroup(replicas(), options, FaultyAnswers.links(answers));
+    }
+
     static List<ByteString> forgeries(ContractGroup contract, Identity alice) {
         ByteString genuine = contract.envelope(alice, 1, Chronicle.line("forged"));
         ByteString foreign = new org.kingcobra.bft.internal.execution.EnvelopeSigner(Digest.ZERO, alice)

@@ -29,6 +29,15 @@ import org.kingcobra.bft.model.Limits;
 
 class EmbeddedGroupTest {
     @Test
+    void theDefaultEngineDeclinesNoPromiseAndSaysWhereTheStateLives() {
+        try (ReplicaGroup group = Replicas.embedded(4, Counter::new)) {
+            List<String> lines = group.guarantees().describe();
+            assertTrue(lines.stream().noneMatch(line -> line.startsWith("not promised")), lines::toString);
+            assertTrue(lines.contains("state: in memory; it ends when the group ends"), lines::toString);
+        }
+    }
+
+    @Test
     void manyOperationsInFlightExecuteOnceEach() {
         try (ReplicaGroup group = Replicas.embedded(1, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {
@@ -84,9 +93,9 @@ class EmbeddedGroupTest {
                 ClientOptions.DEFAULT.withTimeouts(10, 100),
                 usual.nonce(),
                 usual.replicas(),
-                usual.folder(),
-                FaultyAnswers.links((replica, leaf) -> stuck.get() ? ByteString.EMPTY : leaf));
-        try (ReplicaGroup group = Replicas.embedded(1, options, Mount.of(Counter::new));
+                usual.folder());
+        var silent = FaultyAnswers.links((replica, leaf) -> stuck.get() ? ByteString.EMPTY : leaf);
+        try (ReplicaGroup group = GroupLauncher.embedded(1, options, silent, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {
             stuck.set(true);
             assertThrows(IndeterminateOutcomeException.class, () -> client.execute("1"));

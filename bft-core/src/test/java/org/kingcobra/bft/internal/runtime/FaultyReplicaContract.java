@@ -26,7 +26,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
     @Test
     void oneLyingReplicaIsOutvotedAndNamedWithEvidenceThatVerifiesOffline() {
         int liar = replicas() - 1;
-        try (ContractGroup contract = start(engine().withLinks(FaultyAnswers.links(Lies.inReplies(liar))));
+        try (ContractGroup contract = start(engine(), Lies.inReplies(liar));
                 Client client = contract.client()) {
             Reply reply = client.execute(Chronicle.TAG, Chronicle.line("truth"));
             if (contract.f() == 0) {
@@ -70,7 +70,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
                 "no room, ever", Lies.about(liar, reply -> reply.clearResults().addResults(again)),
                 "a batch that cannot be", Lies.ofABatchThatCannotBe(liar));
         AtomicReference<FaultyAnswers> now = new AtomicReference<>((replica, leaf) -> leaf);
-        try (ContractGroup contract = start(engine().withLinks(FaultyAnswers.links(Lies.changing(now::get))))) {
+        try (ContractGroup contract = start(engine(), Lies.changing(now::get))) {
             lies.forEach((lie, misbehaviour) -> {
                 now.set(misbehaviour);
                 if (replicas() > 1) { // else nobody answers
@@ -93,8 +93,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
     @Test
     void aReplicaThatLiesAboutTheBatchAsWellIsNamedAllTheSame() {
         int liar = replicas() - 1;
-        try (ContractGroup contract =
-                        start(engine().withLinks(FaultyAnswers.links(Lies.inRepliesOfAnotherBatch(liar))));
+        try (ContractGroup contract = start(engine(), Lies.inRepliesOfAnotherBatch(liar));
                 Client client = contract.client()) {
             if (contract.f() == 0) {
                 declined(contract, "with f = 0 a replica that lies is believed");

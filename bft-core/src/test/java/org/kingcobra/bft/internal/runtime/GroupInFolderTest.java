@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,6 +44,7 @@ class GroupInFolderTest {
                     Client client = contract.group.client(alice)) {
                 genesis.add(contract.group.genesis());
                 assertTrue(contract.group.guarantees().promises(Promise.RESTARTS_FROM_DISK));
+                assertNotEquals(Durability.MEMORY, contract.group.guarantees().durability());
                 List<CompletableFuture<Reply>> replies = new ArrayList<>();
                 for (int i = 0; i < OPERATIONS; i++) {
                     replies.add(client.submit(Chronicle.TAG, Chronicle.line(start + " " + i)));

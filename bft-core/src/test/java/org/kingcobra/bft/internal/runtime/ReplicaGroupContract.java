@@ -29,6 +29,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.runtime.ContractGroup.Heard;
 import org.kingcobra.bft.model.Digest;
@@ -184,7 +185,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             return leaf;
         };
         CompletableFuture<ReplicaStop> stop = new CompletableFuture<>();
-        try (ContractGroup contract = start(engine().withLinks(FaultyAnswers.links(breaking)));
+        try (ContractGroup contract = start(engine(), breaking);
                 Client client = contract.client()) {
             contract.group.onStop(stop::complete);
             broken.set(true);
@@ -306,7 +307,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     @Test
     void eventsArriveInOrderAndTrueAlthoughOneReplicaFalsifiesThem() {
         List<TopicEvent> heard = new CopyOnWriteArrayList<>();
-        try (ContractGroup contract = start(engine().withLinks(FaultyAnswers.links(Lies.inEvents(0))));
+        try (ContractGroup contract = start(engine(), Lies.inEvents(0));
                 Client client = contract.client();
                 var subscription = client.subscribe(Chronicle.TOPIC, heard::add)) {
             for (int i = 0; i < OPERATIONS; i++) {
@@ -359,7 +360,11 @@ public abstract class ReplicaGroupContract extends CallersContract {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
             assertEquals("1000000", agreedTime(client));
-            contract.group.tellTime(0, Long.MAX_VALUE).join();
+            contract.group
+                    .replicas
+                    .get(0)
+                    .submitAsReplica(HostCommands.clockReading(Long.MAX_VALUE))
+                    .join();
             if (contract.f() == 0) {
                 assertEquals(Long.toString(Long.MAX_VALUE), agreedTime(client));
                 declined(contract, "with f = 0 a clock that lies is believed");

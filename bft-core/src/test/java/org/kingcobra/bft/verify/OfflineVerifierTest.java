@@ -1,0 +1,50 @@
+package org.kingcobra.bft.verify;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+class OfflineVerifierTest {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+    private static final ByteString PAYLOAD = ByteString.copyFromUtf8("pay");
+
+    private final OfflineVerifier verifier = new OfflineVerifier(Replies.GENESIS);
+
+    private Optional<OfflineVerifier.SignedCommand> command(Digest group, int index) {
+        ByteString envelope = new EnvelopeSigner(group, ALICE).sign(7, 1, List.of(new RequestedOperation(2, PAYLOAD)));
+        return verifier.command(new Ordered.Origin(envelope, index));
+    }
+
+    @Test
+    void anOriginProvesOnlyAnOperationThatWasSignedForThisGroup() {
+        Digest group = Replies.GENESIS.groupId();
+        assertEquals(
+                Optional.of(new OfflineVerifier.SignedCommand(new OperationId(ALICE.id(), 7), 2, PAYLOAD)),
+                command(group, 0));
+        assertEquals(Optional.empty(), command(group, 1));
+        assertEquals(Optional.empty(), command(Digest.ZERO, 0));
+    }
+
+    @Test
+    void aReplyNamesItsSignerUnlessItIsForged() {
+        assertEquals(
+                3,
+                verifier.reply(Replies.signed(3, 9, PAYLOAD).toByteString())
+                        .orElseThrow()
+                        .replica());
+        assertEquals(
+                Optional.empty(), verifier.reply(Replies.forged(3, 9, PAYLOAD).toByteString()));
+        assertEquals(Optional.empty(), verifier.reply(PAYLOAD));
+    }
+}
