@@ -10,13 +10,29 @@
     </parent>
     <artifactId>bench</artifactId>
     <name>KingCobra :: bench</name>
-    <description>Load generators, microbenchmarks and peers.</description>
+    <description>The command line: demo, fusion of files, simulation of all services, planted bugs, benchmarks.</description>
 
     <properties>
         <module.name>org.kingcobra.bench</module.name>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>brooks-iyengar</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>mac-state</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>arbiter-voting</artifactId>
+        </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>simulator</artifactId>
@@ -26,6 +42,21 @@
             <artifactId>picocli</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-csv</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-core</artifactId>
+        </dependency>
+        <!-- optional for who embeds bft-core; the command line brings it -->
+        <dependency>
+            <groupId>software.amazon.cryptools</groupId>
+            <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+            <classifier>linux-x86_64</classifier>
+            <scope>runtime</scope>
+        </dependency>
+        <dependency>
             <groupId>org.hdrhistogram</groupId>
             <artifactId>HdrHistogram</artifactId>
         </dependency>
@@ -33,10 +64,18 @@
             <groupId>org.openjdk.jmh</groupId>
             <artifactId>jmh-core</artifactId>
         </dependency>
-        <!-- the peer, bare -->
+        <!-- the second engine, and the peer of the benchmark -->
         <dependency>
             <groupId>com.jd.blockchain</groupId>
             <artifactId>bft-smart</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
         </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>
@@ -46,6 +85,42 @@
     </dependencies>
 
     <build>
+        <resources>
+            <resource>
+                <directory>src/main/resources</directory>
+            </resource>
+            <!-- sources of the classes in which bugs are planted: patched copies are compiled at run time -->
+            <resource>
+                <directory>../bft-core/src/main/java</directory>
+                <targetPath>planted/sources</targetPath>
+                <includes>
+                    <include>org/kingcobra/bft/**/*.java</include>
+                </includes>
+            </resource>
+            <resource>
+                <directory>../mac-state/src/main/java</directory>
+                <targetPath>planted/sources</targetPath>
+                <includes>
+                    <include>org/kingcobra/mac/**/*.java</include>
+                </includes>
+            </resource>
+            <resource>
+                <directory>../arbiter-voting/src/main/java</directory>
+                <targetPath>planted/sources</targetPath>
+                <includes>
+                    <include>org/kingcobra/arbiter/*.java</include>
+                    <include>org/kingcobra/request/*.java</include>
+                </includes>
+            </resource>
+            <resource>
+                <directory>../brooks-iyengar/src/main/java</directory>
+                <targetPath>planted/sources</targetPath>
+                <includes>
+                    <include>org/kingcobra/fusion/*.java</include>
+                    <include>org/kingcobra/fusion/service/*.java</include>
+                </includes>
+            </resource>
+        </resources>
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -64,6 +139,33 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- of the tests of all modules, as these reach the protocol: docs/testing.md -->
+            <id>coverage</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.jacoco</groupId>
+                        <artifactId>jacoco-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>of-all-modules</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>report-aggregate</goal>
+                                </goals>
+                                <configuration>
+                                    <includes>
+                                        <include>org/kingcobra/bft/internal/order/*</include>
+                                        <include>org/kingcobra/bft/internal/transfer/*</include>
+                                    </includes>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <profile>
             <id>quick</id>
             <build>

@@ -10,7 +10,7 @@
     </parent>
     <artifactId>simulator</artifactId>
     <name>KingCobra :: simulator</name>
-    <description>Groups in virtual time under drawn faults, whole-cloud scenarios, the command line.</description>
+    <description>Groups in virtual time under drawn faults, for tests of the library and of applications.</description>
 
     <properties>
         <module.name>org.kingcobra.sim</module.name>
@@ -20,23 +20,6 @@
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-core</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.kingcobra</groupId>
-            <artifactId>brooks-iyengar</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.kingcobra</groupId>
-            <artifactId>mac-state</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.kingcobra</groupId>
-            <artifactId>arbiter-voting</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>info.picocli</groupId>
-            <artifactId>picocli</artifactId>
-            <optional>true</optional>
         </dependency>
         <!-- for tests of those who embed the library: they bring their own -->
         <dependency>
@@ -54,90 +37,52 @@
             <artifactId>jqwik-api</artifactId>
             <optional>true</optional>
         </dependency>
-        <dependency>
-            <groupId>org.apache.commons</groupId>
-            <artifactId>commons-csv</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-core</artifactId>
-        </dependency>
-        <!-- optional for who embeds bft-core; the command line brings it -->
+        <!-- the tests on real groups sign as the command line does -->
         <dependency>
             <groupId>software.amazon.cryptools</groupId>
             <artifactId>AmazonCorrettoCryptoProvider</artifactId>
             <classifier>linux-x86_64</classifier>
-            <scope>runtime</scope>
+            <scope>test</scope>
         </dependency>
     </dependencies>
 
     <build>
-        <resources>
-            <resource>
-                <directory>src/main/resources</directory>
-            </resource>
-            <!-- sources of the classes in which bugs are planted: patched copies are compiled at run time -->
-            <resource>
-                <directory>../bft-core/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/bft/**/*.java</include>
-                </includes>
-            </resource>
-            <resource>
-                <directory>../mac-state/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/mac/**/*.java</include>
-                </includes>
-            </resource>
-            <resource>
-                <directory>../arbiter-voting/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/arbiter/*.java</include>
-                    <include>org/kingcobra/request/*.java</include>
-                </includes>
-            </resource>
-            <resource>
-                <directory>../brooks-iyengar/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/fusion/*.java</include>
-                    <include>org/kingcobra/fusion/service/*.java</include>
-                </includes>
-            </resource>
-        </resources>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-enforcer-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>rests-on-bft-core-alone</id>
+                        <goals>
+                            <goal>enforce</goal>
+                        </goals>
+                        <configuration>
+                            <rules>
+                                <bannedDependencies>
+                                    <searchTransitive>false</searchTransitive>
+                                    <excludes>
+                                        <exclude>*</exclude>
+                                    </excludes>
+                                    <includes>
+                                        <include>org.kingcobra:bft-core</include>
+                                        <include>org.jspecify</include>
+                                        <include>org.junit.jupiter</include>
+                                        <include>org.junit.platform</include>
+                                        <include>net.jqwik</include>
+                                        <include>*:*:*:*:test</include>
+                                    </includes>
+                                    <message>The simulator depends on bft-core, JUnit and jqwik only. Put other code into bench.</message>
+                                </bannedDependencies>
+                            </rules>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
     </build>
 
     <profiles>
-        <profile>
-            <!-- of the tests of all modules, as these reach the protocol: docs/testing.md -->
-            <id>coverage</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.jacoco</groupId>
-                        <artifactId>jacoco-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>of-all-modules</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>report-aggregate</goal>
-                                </goals>
-                                <configuration>
-                                    <includes>
-                                        <include>org/kingcobra/bft/internal/order/*</include>
-                                        <include>org/kingcobra/bft/internal/transfer/*</include>
-                                    </includes>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
         <profile>
             <!-- which changes of the ordering protocol the tests notice: docs/testing.md -->
             <id>mutation</id>

@@ -18,9 +18,9 @@ import org.kingcobra.bench.report.KillLines;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
-import org.kingcobra.sim.cli.CommandProvider;
-import org.kingcobra.sim.cli.ExitCode;
-import org.kingcobra.sim.cli.Progress;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ProgressPrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -118,7 +118,7 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     private List<Row> table(Scale scale) {
-        Progress progress = new Progress(spec.commandLine().getErr());
+        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         List<String> wanted = only.isEmpty() ? Sections.NAMES : only;
         Map<String, List<Row>> bySection = new TreeMap<>();
         try (Stage stage = new Stage(scale, progress::at)) {

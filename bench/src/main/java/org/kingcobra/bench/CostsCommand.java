@@ -7,8 +7,8 @@ import org.kingcobra.bench.cost.CostTable;
 import org.kingcobra.bench.cost.FusionCosts;
 import org.kingcobra.bench.cost.LedgerCosts;
 import org.kingcobra.bench.cost.MarketCosts;
-import org.kingcobra.sim.cli.ExitCode;
-import org.kingcobra.sim.cli.Progress;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ProgressPrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -38,7 +38,7 @@ final class CostsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Progress progress = new Progress(spec.commandLine().getErr());
+        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         List<CostTable.Cost> costs = CostTable.measure(
                 List.of(
                         LedgerCosts.COMMANDS,

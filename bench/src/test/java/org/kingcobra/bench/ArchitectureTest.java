@@ -1,5 +1,6 @@
 package org.kingcobra.bench;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -14,6 +15,34 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(packages = "org.kingcobra", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String BENCH = "org.kingcobra.bench";
+
+    @ArchTest
+    static final ArchRule demoWorkloadsAndPlantedBugsArePure = noClasses()
+            .that()
+            .resideInAnyPackage("org.kingcobra.demo..", "org.kingcobra.workload..", "org.kingcobra.planted..")
+            .should()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName("java.lang.Thread")
+            .orShould()
+            .dependOnClassesThat()
+            .haveNameMatching("java\\.util\\.(Random|concurrent\\.(Executor.*|ThreadLocalRandom|locks.*))")
+            .orShould()
+            .dependOnClassesThat()
+            .haveNameMatching("java\\.time\\.(Clock|Instant|LocalDate.*|ZonedDateTime)")
+            .orShould()
+            .dependOnClassesThat()
+            .resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net..");
+
+    @ArchTest
+    static final ArchRule subcommandsFormNoCycle = slices().matching("org.kingcobra.(**)")
+            .that(describe(
+                    "are of the command line", slice -> slice.getNamePart(1).matches("(cli|demo|workload|planted).*")))
+            .should()
+            .beFreeOfCycles();
 
     /** Decision 0008. */
     @ArchTest

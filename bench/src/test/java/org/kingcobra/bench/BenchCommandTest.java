@@ -8,8 +8,8 @@ import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.sim.cli.ExitCode;
-import org.kingcobra.sim.cli.KingCobra;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.KingCobra;
 
 class BenchCommandTest {
     private final StringWriter out = new StringWriter();

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.sim.cli.ExitCode;
-import org.kingcobra.sim.cli.KingCobra;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.KingCobra;
 
 /** The whole way with the shortest windows: every peer runs, nothing else is printed, nothing is left behind. */
 class BenchTableIT {

@@ -13,7 +13,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.Occasion;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimClock;
 import org.kingcobra.sim.kernel.SimDisk;
@@ -133,7 +133,7 @@ final class FaultInjector {
             begin.run();
             return true;
         });
-        if (fault.during().untilMicros() < Window.EVER_MICROS) {
+        if (fault.during().untilMicros() < TimeSpan.EVER_MICROS) {
             group.after(fault.during().untilMicros(), () -> {
                 if (!healed) {
                     end.run();
@@ -340,8 +340,8 @@ final class FaultInjector {
 
         private void placeTwins(Fault.Twins fault) {
             TwinSeat twins = TwinSeat.place(group, rounds(fault.seat()));
-            Window during = fault.during();
-            if (during.untilMicros() < Window.EVER_MICROS) {
+            TimeSpan during = fault.during();
+            if (during.untilMicros() < TimeSpan.EVER_MICROS) {
                 group.after(during.untilMicros() - during.fromMicros(), twins::leave);
             }
         }

@@ -10,7 +10,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 
 /**
  * All that a run depends on. Its text form is the replay string: one word for a shell, and the same run on every machine as long
@@ -26,7 +26,7 @@ public record Scenario(
         long seed,
         String workload,
         OrderSettings settings,
-        Load load,
+        ClientLoad load,
         long healAtMicros,
         boolean beyondBudget,
         FaultPlan plan,
@@ -51,9 +51,9 @@ public record Scenario(
         checkArgument(
                 workload.matches("[a-z0-9-]{1,40}"), "expected a workload of lower case letters, got '%s'", workload);
         checkArgument(
-                healAtMicros >= 0 && healAtMicros < Window.EVER_MICROS,
+                healAtMicros >= 0 && healAtMicros < TimeSpan.EVER_MICROS,
                 "expected faults to end before %s us, got %s",
-                Window.EVER_MICROS,
+                TimeSpan.EVER_MICROS,
                 healAtMicros);
     }
 
@@ -63,7 +63,7 @@ public record Scenario(
             long seed,
             String workload,
             OrderSettings settings,
-            Load load,
+            ClientLoad load,
             long healAtMicros,
             boolean beyondBudget,
             FaultPlan plan) {
@@ -78,7 +78,7 @@ public record Scenario(
         return new Scenario(replicas, seed, workload, settings, load, healAtMicros, beyondBudget, other, deployment);
     }
 
-    public Scenario with(Load other) {
+    public Scenario with(ClientLoad other) {
         return new Scenario(replicas, seed, workload, settings, other, healAtMicros, beyondBudget, plan, deployment);
     }
 
@@ -135,7 +135,7 @@ public record Scenario(
                         settings.idleStatusMicros());
     }
 
-    private static String text(Load load) {
+    private static String text(ClientLoad load) {
         return Joiner.on('.')
                 .join(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope(), load.thinkMicros());
     }
@@ -206,9 +206,9 @@ public record Scenario(
                 longNumber(fields.get(7), "an idle status period"));
     }
 
-    private static Load load(String text) {
+    private static ClientLoad load(String text) {
         List<String> fields = fields(text, LOAD_COUNT, "a load");
-        return new Load(
+        return new ClientLoad(
                 number(fields.get(0), "clients"),
                 number(fields.get(1), "operations per client"),
                 number(fields.get(2), "operations per envelope"),

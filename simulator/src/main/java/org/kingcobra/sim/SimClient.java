@@ -116,7 +116,7 @@ final class SimClient {
 
     private final World world;
     private final Role role;
-    private final Pace pace;
+    private final ClientPace pace;
     private final SimMischief mischief;
     private final SimReader reader;
     private final SimEvents events;
@@ -132,7 +132,7 @@ final class SimClient {
     private boolean honest = true;
     private boolean isDeaf;
 
-    SimClient(World world, Role role, Pace pace) {
+    SimClient(World world, Role role, ClientPace pace) {
         this.world = world;
         this.role = role;
         this.pace = pace;

@@ -29,8 +29,8 @@ import org.kingcobra.sim.workload.Workload;
 /** A group of replicas and clients in virtual time; what happens is a function of the seed and of what is done to it. */
 final class SimGroup {
     /** What is run. */
-    record Shape(int replicas, Workload workload, Pace pace, OrderSettings settings, Deployment deployment) {
-        Shape(int replicas, Workload workload, Pace pace, OrderSettings settings) {
+    record Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings, Deployment deployment) {
+        Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings) {
             this(replicas, workload, pace, settings, Deployment.PLAIN);
         }
     }

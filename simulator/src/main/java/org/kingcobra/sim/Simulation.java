@@ -64,30 +64,31 @@ public final class Simulation {
         return new Deployment(durability, needsTime ? often : clockMicros, random.below(ONE_IN_SIGNS_FOR_REAL) == 0);
     }
 
-    private static Load load(RandomStream random, Swarm swarm) {
+    private static ClientLoad load(RandomStream random, Swarm swarm) {
         int perEnvelope = random.pick(List.of(4, 8, 10, 16));
         int envelopes = 2 * swarm.operationsPerClient() / (perEnvelope + 1) + 1;
-        return new Load(swarm.clients(), swarm.operationsPerClient(), perEnvelope, swarm.healAtMicros() / envelopes);
+        return new ClientLoad(
+                swarm.clients(), swarm.operationsPerClient(), perEnvelope, swarm.healAtMicros() / envelopes);
     }
 
     /** Runs it with the workload that it names. */
-    public static Report run(Scenario scenario) {
+    public static SimReport run(Scenario scenario) {
         return run(scenario, Workloads.named(scenario.workload()));
     }
 
     /** Runs it with a workload of the caller's own, in the size that the scenario says. */
-    public static Report run(Scenario scenario, Workload workload) {
+    public static SimReport run(Scenario scenario, Workload workload) {
         return run(scenario, workload, new Observer() {});
     }
 
     /** As {@link #run(Scenario, Workload)}, watched by somebody. */
-    public static Report run(Scenario scenario, Workload workload, Observer watcher) {
+    public static SimReport run(Scenario scenario, Workload workload, Observer watcher) {
         SimGroup group = new SimGroup(
                 scenario.seed(),
                 new SimGroup.Shape(
                         scenario.replicas(),
                         workload.sized(scenario.load().size()),
-                        Pace.of(scenario.load().thinkMicros(), scenario.settings()),
+                        ClientPace.of(scenario.load().thinkMicros(), scenario.settings()),
                         scenario.settings(),
                         scenario.deployment()));
         RunChecks checks = new RunChecks(group);
@@ -120,7 +121,7 @@ public final class Simulation {
      *
      * @param runs the most that may be spent
      */
-    public static Scenario shrink(Report failing, int runs) {
+    public static Scenario shrink(SimReport failing, int runs) {
         String invariant = failing.violations().get(0).invariant();
         return Shrinker.shrink(
                 failing.scenario(),
@@ -179,7 +180,7 @@ public final class Simulation {
         return true;
     }
 
-    private static Report report(Scenario scenario, SimGroup group, FaultInjector injector) {
+    private static SimReport report(Scenario scenario, SimGroup group, FaultInjector injector) {
         Marks marks = group.marks();
         marks.reach(Mark.MESSAGE_LOST, group.network().lost());
         marks.reach(Mark.MESSAGE_DUPLICATED, group.network().duplicated());
@@ -189,7 +190,7 @@ public final class Simulation {
             marks.reach(Mark.DISK_SLOW, group.disk(seat).delays());
             marks.reach(Mark.DISK_FULL, group.disk(seat).refusals());
         }
-        return new Report(
+        return new SimReport(
                 scenario,
                 group.violations(),
                 group.traceHash(),

@@ -1,5 +1,6 @@
 package org.kingcobra.sim;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -8,13 +9,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The simulator's rows of the package table: scenarios and kernel are pure, the command line is not. */
+/** The simulator's rows of the package table: it is pure, and rests on bft-core alone. */
 @AnalyzeClasses(packages = "org.kingcobra.sim", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule NO_CLOCKS_THREADS_CHANCE_OR_FILES_OUTSIDE_THE_COMMAND_LINE_AND_TESTS = noClasses()
+    static final ArchRule NO_CLOCKS_THREADS_CHANCE_OR_FILES_OUTSIDE_TESTS_AND_REAL_GROUPS = noClasses()
             .that()
-            .resideOutsideOfPackages("org.kingcobra.sim.cli..", "org.kingcobra.sim.junit..", "org.kingcobra.sim.live..")
+            .resideOutsideOfPackages("org.kingcobra.sim.junit..", "org.kingcobra.sim.live..")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
@@ -33,16 +34,19 @@ class ArchitectureTest {
             .resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net..");
 
     @ArchTest
-    static final ArchRule THE_KERNEL_KNOWS_NO_SERVICE = noClasses()
-            .that()
-            .resideInAPackage("org.kingcobra.sim")
+    static final ArchRule RESTS_ON_THE_CORE_ALONE = classes()
             .should()
-            .dependOnClassesThat()
+            .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "org.kingcobra.mac..",
-                    "org.kingcobra.fusion..",
-                    "org.kingcobra.request..",
-                    "org.kingcobra.arbiter..");
+                    "org.kingcobra.sim..",
+                    "org.kingcobra.bft..",
+                    "java..",
+                    "com.google..",
+                    "org.slf4j..",
+                    "org.jspecify..",
+                    "org.junit..",
+                    "org.opentest4j..",
+                    "net.jqwik..");
 
     @ArchTest
     static final ArchRule NOBODY_IMPORTS_THE_ARTIFACT = noClasses()

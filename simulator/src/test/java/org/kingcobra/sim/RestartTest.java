@@ -16,7 +16,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.Occasion;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.workload.Workloads;
@@ -35,7 +35,7 @@ class RestartTest {
 
     private record Trial(RandomStream random, List<DiskOutcome> outcomes, List<Fault> faults) {
         static Trial of(long seed, List<DiskOutcome> outcomes) {
-            List<Fault> faults = new ArrayList<>(List.of(new Fault.Links(Window.ever(), LINKS)));
+            List<Fault> faults = new ArrayList<>(List.of(new Fault.Links(TimeSpan.ever(), LINKS)));
             return new Trial(RandomStream.named(seed, "restarts"), outcomes, faults);
         }
 
@@ -78,7 +78,7 @@ class RestartTest {
                     seed,
                     "counter",
                     settings,
-                    new Load(4, 25, 4, 50_000),
+                    new ClientLoad(4, 25, 4, 50_000),
                     HEAL_MICROS,
                     false,
                     new FaultPlan(faults));
@@ -88,7 +88,7 @@ class RestartTest {
     /** A membership holds one life of each seat, and a life that it does not hold signs nothing: a seat's slot is a life's. */
     private static void run(Scenario scenario, Set<Integer> liars) {
         SaidVotes votes = new SaidVotes();
-        Report report = Simulation.run(scenario, Workloads.named("counter"), votes);
+        SimReport report = Simulation.run(scenario, Workloads.named("counter"), votes);
         assertEquals(List.of(), votes.contradictions(seat -> !liars.contains(seat)), scenario::toString);
         assertEquals(List.of(), report.violations(), scenario::toString);
         assertTrue(votes.membership((REPLICAS - 1) / 2) >= 0, "nobody has voted: " + scenario);
@@ -111,7 +111,7 @@ class RestartTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             Trial trial = Trial.of(seed, HARMLESS);
             int liar = (int) (seed % REPLICAS);
-            trial.faults().add(new Fault.Byzantine(liar, Window.ever(), Behaviour.EQUIVOCATOR));
+            trial.faults().add(new Fault.Byzantine(liar, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
             run(trial.restarts(8).restartsOfAll(1).scenario(seed), Set.of(liar));
         }
     }

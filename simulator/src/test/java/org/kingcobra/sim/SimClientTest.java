@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.BrokenInvariantError;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -32,7 +32,10 @@ class SimClientTest {
     private final SimGroup group = new SimGroup(
             3,
             new SimGroup.Shape(
-                    4, Workloads.named("counter").sized(new Size(CLIENTS, 40, 4)), Pace.of(5_000, SETTINGS), SETTINGS));
+                    4,
+                    Workloads.named("counter").sized(new Size(CLIENTS, 40, 4)),
+                    ClientPace.of(5_000, SETTINGS),
+                    SETTINGS));
     private final RunChecks checks = new RunChecks(group);
     private final List<Signed> signed = new ArrayList<>();
     private final List<ReplicaFault> blamed = new ArrayList<>();
@@ -93,7 +96,7 @@ class SimClientTest {
     @Test
     void oneReplicaThatSignsWrongAnswersIsNotBelievedAndNamed() {
         group.setFaulty(3);
-        new ByzantineSeats(group).lie(3, Behaviour.LYING_REPLIES, 0, Window.EVER_MICROS);
+        new ByzantineSeats(group).lie(3, Behaviour.LYING_REPLIES, 0, TimeSpan.EVER_MICROS);
         runWell();
         assertTrue(blamed.stream().anyMatch(ReplicaFault::isProof));
         assertTrue(blamed.stream().allMatch(fault -> fault.replica() == 3));

@@ -133,8 +133,8 @@ class SimGroupTest {
     void aDiskWithRoomForWhatALogNeedsIsEnoughForEver(Durability durability) {
         for (int seed = 0; seed < 5; seed++) {
             Workload workload = Workloads.named("counter").sized(new Size(4, 60, 1));
-            SimGroup.Shape shape =
-                    new SimGroup.Shape(4, workload, Pace.of(0, SETTINGS), SETTINGS, Deployment.PLAIN.with(durability));
+            SimGroup.Shape shape = new SimGroup.Shape(
+                    4, workload, ClientPace.of(0, SETTINGS), SETTINGS, Deployment.PLAIN.with(durability));
             SimGroup group = new SimGroup(seed, shape);
             group.disk(3).setRoom(DISK_BYTES);
             assertTrue(group.run(HOUR_MICROS));
@@ -145,7 +145,8 @@ class SimGroupTest {
 
     private SimGroup group(long seed, int replicas) {
         Workload workload = Workloads.named("counter").sized(new Size(4, 25, 1));
-        SimGroup group = new SimGroup(seed, new SimGroup.Shape(replicas, workload, Pace.of(0, SETTINGS), SETTINGS));
+        SimGroup group =
+                new SimGroup(seed, new SimGroup.Shape(replicas, workload, ClientPace.of(0, SETTINGS), SETTINGS));
         RunChecks watching = new RunChecks(group);
         group.observe(watching);
         checks = Optional.of(watching);

@@ -22,7 +22,10 @@ class SimReaderTest {
     private final SimGroup group = new SimGroup(
             3,
             new SimGroup.Shape(
-                    4, Workloads.named("register").sized(new Size(3, 120, 2)), Pace.of(2_000, SETTINGS), SETTINGS));
+                    4,
+                    Workloads.named("register").sized(new Size(3, 120, 2)),
+                    ClientPace.of(2_000, SETTINGS),
+                    SETTINGS));
     private final RunChecks checks = new RunChecks(group);
     private final List<Read> reads = new ArrayList<>();
 
@@ -50,7 +53,7 @@ class SimReaderTest {
         assertEquals(0, group.marks().count(Mark.READ_IN_ORDER));
         assertTrue(reads.stream()
                 .allMatch(read -> read.answeredMicros() - read.askedMicros()
-                        < Pace.of(0, SETTINGS).readMicros()));
+                        < ClientPace.of(0, SETTINGS).readMicros()));
     }
 
     @Test

@@ -60,7 +60,7 @@ public final class Stage {
     public Stage(long seed, Size size, OrderSettings settings) {
         replicas = size.replicas();
         requested = new NumberedOperations(replicas, size.clients(), size.operations());
-        group = new SimGroup(seed, new SimGroup.Shape(replicas, requested, Pace.of(0, settings), settings));
+        group = new SimGroup(seed, new SimGroup.Shape(replicas, requested, ClientPace.of(0, settings), settings));
         checks = new RunChecks(group);
         group.observe(checks);
         group.observe(said);

@@ -7,9 +7,9 @@ import org.kingcobra.bft.internal.order.Evidence;
 final class Accuracy implements Check {
     private final Asked asked;
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
 
-    Accuracy(Asked asked, Facts facts, Findings findings) {
+    Accuracy(Asked asked, Facts facts, Violations findings) {
         this.asked = asked;
         this.facts = facts;
         this.findings = findings;

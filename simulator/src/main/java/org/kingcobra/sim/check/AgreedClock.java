@@ -18,14 +18,14 @@ final class AgreedClock implements Check {
     private record Shown(int seat, long agreedMicros) {}
 
     private final int faultyMax;
-    private final Findings findings;
+    private final Violations findings;
     private final TreeMap<Long, Shown> shown = new TreeMap<>();
     private final Map<ClientId, Long> latest = new HashMap<>(); // its order is of no account
     private final TreeSet<ClientId> readThisBatch = new TreeSet<>();
     private long highestHonestMicros;
     private long nowMicros;
 
-    AgreedClock(int faultyMax, Findings findings) {
+    AgreedClock(int faultyMax, Violations findings) {
         this.faultyMax = faultyMax;
         this.findings = findings;
     }

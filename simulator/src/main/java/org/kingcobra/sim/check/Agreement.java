@@ -13,10 +13,10 @@ final class Agreement implements Check {
     private static final String ID = "I1";
 
     private final History history;
-    private final Findings findings;
+    private final Violations findings;
     private final TreeMap<Long, Summarised> states = new TreeMap<>();
 
-    Agreement(History history, Findings findings) {
+    Agreement(History history, Violations findings) {
         this.history = history;
         this.findings = findings;
     }

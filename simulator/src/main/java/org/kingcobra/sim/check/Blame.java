@@ -52,12 +52,12 @@ final class Blame implements Check {
     private record Owed(Question question, int replica) {}
 
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final Map<Question, Answers> questions = new HashMap<>(); // never iterated
     private final LinkedHashMap<Owed, Violation> owed = new LinkedHashMap<>();
     private final Set<Owed> blamed = new HashSet<>(); // never iterated
 
-    Blame(Facts facts, Findings findings) {
+    Blame(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

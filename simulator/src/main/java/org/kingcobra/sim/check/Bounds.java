@@ -10,12 +10,12 @@ import org.kingcobra.bft.internal.replica.ResourceUsage;
  */
 final class Bounds implements Check {
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final TreeMap<Integer, Long> stable = new TreeMap<>();
     /** What was stable before the last start, of those that have not come to it again. */
     private final TreeMap<Integer, Long> stableBefore = new TreeMap<>();
 
-    Bounds(Facts facts, Findings findings) {
+    Bounds(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.replica.ResourceUsage;
  */
 public final class Checks implements MessageCheck {
     private final Facts facts;
-    private final Findings findings = new Findings();
+    private final Violations findings = new Violations();
     private final Asked asked = new Asked();
     private final ImmutableList<Check> invariants;
     private final ImmutableList<MessageCheck> ofMessages;
@@ -28,7 +28,7 @@ public final class Checks implements MessageCheck {
      * @param tags of the services that are mounted
      * @param further invariants of the workload's own, which report to the findings that they are given
      */
-    public Checks(Facts facts, Set<Integer> tags, Model model, BiFunction<Findings, Order, List<Check>> further) {
+    public Checks(Facts facts, Set<Integer> tags, Model model, BiFunction<Violations, Order, List<Check>> further) {
         this.facts = facts;
         History history = new History();
         AgreedClock clock = new AgreedClock(facts.faultyMax(), findings);

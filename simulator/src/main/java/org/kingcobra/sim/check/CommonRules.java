@@ -23,12 +23,12 @@ final class CommonRules implements MessageCheck {
     private record Question(long sequence, Digest batch) {}
 
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final Map<Question, Judged> verdicts = new HashMap<>(); // never iterated
     /** The first sequence of each membership. */
     private final TreeMap<Long, Long> begins = new TreeMap<>(Map.of(0L, 1L));
 
-    CommonRules(Facts facts, Findings findings) {
+    CommonRules(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

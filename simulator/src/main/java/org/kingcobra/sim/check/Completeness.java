@@ -46,10 +46,10 @@ final class Completeness implements MessageCheck {
     }
 
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final List<Ears> seats;
 
-    Completeness(Facts facts, Findings findings) {
+    Completeness(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
         this.seats = Stream.generate(Ears::new).limit(facts.replicas()).collect(Collectors.toList());

@@ -73,10 +73,10 @@ final class DiskBounds implements Check {
     }
 
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final List<Seat> seats;
 
-    DiskBounds(Facts facts, Findings findings) {
+    DiskBounds(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
         this.seats = Stream.generate(Seat::new).limit(facts.replicas()).toList();

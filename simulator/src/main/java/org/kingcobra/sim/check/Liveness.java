@@ -2,9 +2,9 @@ package org.kingcobra.sim.check;
 
 /** I9: once all is healed, every operation of an honest client ends within a bound, which the simulation sets. */
 final class Liveness implements Check {
-    private final Findings findings;
+    private final Violations findings;
 
-    Liveness(Findings findings) {
+    Liveness(Violations findings) {
         this.findings = findings;
     }
 

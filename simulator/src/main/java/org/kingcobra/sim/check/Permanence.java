@@ -8,10 +8,10 @@ import java.util.Optional;
 final class Permanence implements Check {
     private final Reexecution reexecution;
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final List<Answered> answers = new ArrayList<>();
 
-    Permanence(Reexecution reexecution, Facts facts, Findings findings) {
+    Permanence(Reexecution reexecution, Facts facts, Violations findings) {
         this.reexecution = reexecution;
         this.facts = facts;
         this.findings = findings;

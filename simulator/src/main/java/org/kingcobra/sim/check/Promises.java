@@ -46,7 +46,7 @@ final class Promises implements MessageCheck {
     }
 
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final Map<Ballot, Cast> ballots = new LinkedHashMap<>();
     /** Votes that a replica found on its disk, and may lose again: they are older than what it has said since. */
     private final Map<Ballot, Digest> found = new HashMap<>();
@@ -64,7 +64,7 @@ final class Promises implements MessageCheck {
     /** The highest regency that an earlier run has led. */
     private final Map<Term, Long> led = new HashMap<>();
 
-    Promises(Facts facts, Findings findings) {
+    Promises(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

@@ -33,12 +33,12 @@ final class Punctuality implements MessageCheck {
     }
 
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final List<Waiting> seats;
     /** The highest regency that each replica has asked for. */
     private final Map<Integer, Slot> asked = new HashMap<>(); // its order is of no account
 
-    Punctuality(Facts facts, Findings findings) {
+    Punctuality(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
         this.seats = Stream.generate(Waiting::new).limit(facts.replicas()).collect(Collectors.toList());

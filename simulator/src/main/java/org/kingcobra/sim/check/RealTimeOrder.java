@@ -16,11 +16,11 @@ final class RealTimeOrder implements Check {
     private record Ended(int node, OperationId operation, long askedMicros, long endedMicros, long sequence) {}
 
     private final Reexecution reexecution;
-    private final Findings findings;
+    private final Violations findings;
     private final Map<OperationId, Long> askedMicros = new HashMap<>(); // never iterated
     private final List<Answered> answers = new ArrayList<>();
 
-    RealTimeOrder(Reexecution reexecution, Findings findings) {
+    RealTimeOrder(Reexecution reexecution, Violations findings) {
         this.reexecution = reexecution;
         this.findings = findings;
     }

@@ -40,12 +40,12 @@ final class Reexecution implements Check, Order {
     private final Asked asked;
     private final History history;
     private final Services services;
-    private final Findings findings;
+    private final Violations findings;
     private final Windows windows;
     private Optional<Violation> suspicion = Optional.empty();
     private boolean stopped;
 
-    Reexecution(Asked asked, History history, Services services, Findings findings) {
+    Reexecution(Asked asked, History history, Services services, Violations findings) {
         this.asked = asked;
         this.history = history;
         this.services = services;

@@ -8,10 +8,10 @@ import java.util.TreeMap;
  */
 final class Repair implements Check {
     private final Facts facts;
-    private final Findings findings;
+    private final Violations findings;
     private final TreeMap<Integer, Long> divergedAt = new TreeMap<>();
 
-    Repair(Facts facts, Findings findings) {
+    Repair(Facts facts, Violations findings) {
         this.facts = facts;
         this.findings = findings;
     }

@@ -7,10 +7,10 @@ import org.kingcobra.bft.Reply;
 /** The clients' half of I6: what an honest client believes is what the operation came to in the group's order. */
 final class Replies implements Check {
     private final Reexecution reexecution;
-    private final Findings findings;
+    private final Violations findings;
     private final List<Answered> unknown = new ArrayList<>();
 
-    Replies(Reexecution reexecution, Findings findings) {
+    Replies(Reexecution reexecution, Violations findings) {
         this.reexecution = reexecution;
         this.findings = findings;
     }

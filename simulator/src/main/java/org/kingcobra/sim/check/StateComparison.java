@@ -17,11 +17,11 @@ public final class StateComparison implements Check {
     private record First(int seat, StateImage state) {}
 
     private final int everySequences;
-    private final Findings findings;
+    private final Violations findings;
     private final TreeMap<Long, First> states = new TreeMap<>();
 
     /** @param everySequences at how many sequences one is compared */
-    public StateComparison(int everySequences, Findings findings) {
+    public StateComparison(int everySequences, Violations findings) {
         this.everySequences = everySequences;
         this.findings = findings;
     }

@@ -14,10 +14,10 @@ public sealed interface Fault {
     <R> R match(Cases<R> cases);
 
     /** From when until when; a moment is a window of no length. */
-    Window during();
+    TimeSpan during();
 
     /** The same fault at another time. */
-    Fault during(Window other);
+    Fault during(TimeSpan other);
 
     default FaultKind kind() {
         return FaultKind.of(this);
@@ -49,12 +49,12 @@ public sealed interface Fault {
         }
 
         @Override
-        public Window during() {
-            return new Window(atMicros, atMicros);
+        public TimeSpan during() {
+            return new TimeSpan(atMicros, atMicros);
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Crash(seat, other.fromMicros(), when);
         }
 
@@ -77,12 +77,12 @@ public sealed interface Fault {
         }
 
         @Override
-        public Window during() {
-            return new Window(atMicros, atMicros);
+        public TimeSpan during() {
+            return new TimeSpan(atMicros, atMicros);
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Restart(seat, other.fromMicros(), found);
         }
 
@@ -93,7 +93,7 @@ public sealed interface Fault {
     }
 
     /** Stands still, and its clock goes on; what is sent to it waits. */
-    record Pause(int seat, Window during) implements Fault {
+    record Pause(int seat, TimeSpan during) implements Fault {
         public Pause {
             checkNode(seat);
         }
@@ -104,7 +104,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Pause(seat, other);
         }
 
@@ -119,7 +119,7 @@ public sealed interface Fault {
      *
      * @param ratePpm how much too fast, or too slow if below 0, in parts of a million
      */
-    record Skew(int seat, Window during, int ratePpm, long jumpMicros) implements Fault {
+    record Skew(int seat, TimeSpan during, int ratePpm, long jumpMicros) implements Fault {
         /** Half as fast, or half as fast again. */
         public static final int RATE_MAX_PPM = 500_000;
 
@@ -139,7 +139,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Skew(seat, other, ratePpm, jumpMicros);
         }
 
@@ -153,7 +153,7 @@ public sealed interface Fault {
      * Two nodes hear each other only if a group holds both. Nodes in no group hear everybody. Groups may overlap: a bridge, a
      * ring.
      */
-    record Partition(Window during, List<List<Integer>> groups) implements Fault {
+    record Partition(TimeSpan during, List<List<Integer>> groups) implements Fault {
         public Partition {
             checkArgument(!groups.isEmpty(), "expected at least one group of nodes");
             groups = groups.stream().map(Fault::checkedNodes).collect(ImmutableList.toImmutableList());
@@ -165,7 +165,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Partition(other, groups);
         }
 
@@ -189,7 +189,7 @@ public sealed interface Fault {
     }
 
     /** What these send does not reach those; the other way it does. */
-    record OneWay(Window during, List<Integer> senders, List<Integer> receivers) implements Fault {
+    record OneWay(TimeSpan during, List<Integer> senders, List<Integer> receivers) implements Fault {
         public OneWay {
             senders = checkedNodes(senders);
             receivers = checkedNodes(receivers);
@@ -201,7 +201,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new OneWay(other, senders, receivers);
         }
 
@@ -212,14 +212,14 @@ public sealed interface Fault {
     }
 
     /** Links that delay, lose, double and damage. */
-    record Links(Window during, LinkPolicy policy) implements Fault {
+    record Links(TimeSpan during, LinkPolicy policy) implements Fault {
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.links(this);
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Links(other, policy);
         }
 
@@ -230,7 +230,7 @@ public sealed interface Fault {
     }
 
     /** What is sent from one to the other waits, and comes in a rush at the end. */
-    record Clog(Window during, int from, int to) implements Fault {
+    record Clog(TimeSpan during, int from, int to) implements Fault {
         public Clog {
             checkNode(from);
             checkNode(to);
@@ -242,7 +242,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Clog(other, from, to);
         }
 
@@ -253,7 +253,7 @@ public sealed interface Fault {
     }
 
     /** A running replica's disk fails it. */
-    record DiskFault(int seat, Window during, DiskFaultKind what) implements Fault {
+    record DiskFault(int seat, TimeSpan during, DiskFaultKind what) implements Fault {
         public DiskFault {
             checkNode(seat);
         }
@@ -264,7 +264,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new DiskFault(seat, other, what);
         }
 
@@ -275,7 +275,7 @@ public sealed interface Fault {
     }
 
     /** Lies. Who ever lies counts against f for ever: what it signed stays signed. */
-    record Byzantine(int seat, Window during, Behaviour behaviour) implements Fault {
+    record Byzantine(int seat, TimeSpan during, Behaviour behaviour) implements Fault {
         public Byzantine {
             checkNode(seat);
         }
@@ -286,7 +286,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Byzantine(seat, other, behaviour);
         }
 
@@ -297,7 +297,7 @@ public sealed interface Fault {
     }
 
     /** Runs twice with one key, each half heard by some of the others (Twins, OPODIS 2021). */
-    record Twins(int seat, Window during) implements Fault {
+    record Twins(int seat, TimeSpan during) implements Fault {
         public Twins {
             checkNode(seat);
         }
@@ -308,7 +308,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new Twins(seat, other);
         }
 
@@ -323,7 +323,7 @@ public sealed interface Fault {
      *
      * @param client numbered from 0
      */
-    record ClientFault(int client, Window during, ClientFaultKind what) implements Fault {
+    record ClientFault(int client, TimeSpan during, ClientFaultKind what) implements Fault {
         public ClientFault {
             checkNode(client);
         }
@@ -334,7 +334,7 @@ public sealed interface Fault {
         }
 
         @Override
-        public Fault during(Window other) {
+        public Fault during(TimeSpan other) {
             return new ClientFault(client, other, what);
         }
 
@@ -378,9 +378,9 @@ public sealed interface Fault {
 
     private static void checkMoment(long micros) {
         checkArgument(
-                micros >= 0 && micros <= Window.EVER_MICROS,
+                micros >= 0 && micros <= TimeSpan.EVER_MICROS,
                 "expected at least 0 us and at most %s, got %s",
-                Window.EVER_MICROS,
+                TimeSpan.EVER_MICROS,
                 micros);
     }
 

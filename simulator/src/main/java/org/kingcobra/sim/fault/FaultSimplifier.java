@@ -19,13 +19,14 @@ final class FaultSimplifier implements Fault.Cases<List<Fault>> {
     private static List<Fault> shorter(Fault fault) {
         long from = fault.during().fromMicros();
         long until = fault.during().untilMicros();
-        if (until == Window.EVER_MICROS) {
-            return from > 0 ? List.of(fault.during(new Window(0, until))) : List.of();
+        if (until == TimeSpan.EVER_MICROS) {
+            return from > 0 ? List.of(fault.during(new TimeSpan(0, until))) : List.of();
         }
         long half = fault.during().lengthMicros() / 2;
         return half < SHORT_MICROS
                 ? List.of()
-                : List.of(fault.during(new Window(from, until - half)), fault.during(new Window(from + half, until)));
+                : List.of(
+                        fault.during(new TimeSpan(from, until - half)), fault.during(new TimeSpan(from + half, until)));
     }
 
     @Override

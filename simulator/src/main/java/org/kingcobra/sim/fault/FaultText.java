@@ -77,8 +77,8 @@ final class FaultText {
 
     long micros() {
         long micros = number(next("microseconds"), "microseconds");
-        if (micros < 0 || micros > Window.EVER_MICROS) {
-            throw unexpected("0 to " + Window.EVER_MICROS + " microseconds", Long.toString(micros));
+        if (micros < 0 || micros > TimeSpan.EVER_MICROS) {
+            throw unexpected("0 to " + TimeSpan.EVER_MICROS + " microseconds", Long.toString(micros));
         }
         return micros;
     }
@@ -91,15 +91,15 @@ final class FaultText {
         return (int) ppm;
     }
 
-    Window window() {
+    TimeSpan window() {
         String field = next("a window");
         int dash = field.indexOf('-');
         if (dash < 0) {
             throw unexpected("a window such as 1500-9000", "'" + field + "'");
         }
         String end = field.substring(dash + 1);
-        long until = end.equals("ever") ? Window.EVER_MICROS : number(end, "the end of a window");
-        return new Window(number(field.substring(0, dash), "the begin of a window"), until);
+        long until = end.equals("ever") ? TimeSpan.EVER_MICROS : number(end, "the end of a window");
+        return new TimeSpan(number(field.substring(0, dash), "the begin of a window"), until);
     }
 
     <E extends Enum<E>> E constant(Class<E> type) {

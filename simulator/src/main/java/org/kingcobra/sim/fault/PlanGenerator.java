@@ -43,7 +43,7 @@ public final class PlanGenerator {
 
     public static FaultPlan generate(RandomStream random, Swarm swarm) {
         PlanGenerator plans = new PlanGenerator(random, swarm);
-        plans.faults.add(new Links(Window.ever(), swarm.links()));
+        plans.faults.add(new Links(TimeSpan.ever(), swarm.links()));
         plans.addByzantineSeats();
         List<FaultKind> kinds = swarm.enabled().stream()
                 .filter(kind -> kind != FaultKind.BYZANTINE && kind != FaultKind.TWINS)
@@ -83,11 +83,11 @@ public final class PlanGenerator {
 
     /** Who divides the others over two values often shows the first one afterwards, whatever has become of it. */
     private void addLie(int seat, Behaviour behaviour) {
-        Window window = lastingWindow();
+        TimeSpan window = lastingWindow();
         faults.add(new Byzantine(seat, window, behaviour));
         boolean isFollowedUp = random.below(2) == 0;
         if (DIVIDING.contains(behaviour) && isFollowedUp) {
-            faults.add(new Byzantine(seat, Window.ever(), Behaviour.LIES_IN_STOP_DATA));
+            faults.add(new Byzantine(seat, TimeSpan.ever(), Behaviour.LIES_IN_STOP_DATA));
         }
         if (PATIENT.contains(behaviour) && isFollowedUp && swarm.enabled().contains(FaultKind.CRASH)) {
             addWhatItWaitsFor(seat, behaviour, window.fromMicros());
@@ -116,7 +116,7 @@ public final class PlanGenerator {
 
     /** They begin together, and some do something else besides. */
     private void addColluders(int first, int apart) {
-        Window window = lastingWindow();
+        TimeSpan window = lastingWindow();
         for (int i = 0; i < swarm.f(); i++) {
             int seat = (first + i * apart) % swarm.replicas();
             faults.add(new Byzantine(seat, window, Behaviour.COLLUSION));
@@ -127,8 +127,8 @@ public final class PlanGenerator {
     }
 
     /** Mostly for the whole run and beyond, so that the group must live with it. */
-    private Window lastingWindow() {
-        return random.below(3) > 0 ? Window.ever() : new Window(moment(), Window.EVER_MICROS);
+    private TimeSpan lastingWindow() {
+        return random.below(3) > 0 ? TimeSpan.ever() : new TimeSpan(moment(), TimeSpan.EVER_MICROS);
     }
 
     private void addIncident(FaultKind kind) {
@@ -167,10 +167,10 @@ public final class PlanGenerator {
     }
 
     /** From an instant to several timeouts. */
-    private Window window() {
+    private TimeSpan window() {
         long from = moment();
         long mean = random.below(2) == 0 ? random.pick(SHORT_MICROS) : (1L << random.below(3)) * timeoutMicros();
-        return new Window(from, Math.min(from + 1 + random.exponential(mean), Window.EVER_MICROS));
+        return new TimeSpan(from, Math.min(from + 1 + random.exponential(mean), TimeSpan.EVER_MICROS));
     }
 
     /** The first leaders more often than others. */
@@ -198,7 +198,7 @@ public final class PlanGenerator {
             addLostLocks();
             return;
         }
-        Window down = window();
+        TimeSpan down = window();
         int crashing = how == 0 ? swarm.replicas() : how == 1 ? 2 : 1;
         int first = seat();
         for (int i = 0; i < crashing; i++) {
@@ -249,7 +249,7 @@ public final class PlanGenerator {
      */
     private void addDiskFault() {
         int seat = seat();
-        Window window = window();
+        TimeSpan window = window();
         DiskFaultKind what = random.pick(DiskFaultKind.class);
         if (swarm.enabled().contains(FaultKind.CRASH) && random.below(2) == 0) {
             what = random.below(2) == 0 ? DiskFaultKind.FULL : what;
@@ -284,7 +284,7 @@ public final class PlanGenerator {
         long from = moment();
         for (int round = 0; round < rounds; round++) {
             long until = from + 1 + timeoutMicros() / 2 + random.exponential(timeoutMicros());
-            faults.add(new Partition(new Window(from, until), groups()));
+            faults.add(new Partition(new TimeSpan(from, until), groups()));
             from = until;
         }
     }
@@ -332,7 +332,7 @@ public final class PlanGenerator {
 
     private void addClogs() {
         int from = seat();
-        Window window = window();
+        TimeSpan window = window();
         if (random.below(2) == 0) {
             faults.add(new Clog(
                     window, from, (from + 1 + random.below(Math.max(1, swarm.replicas() - 1))) % swarm.replicas()));
@@ -341,7 +341,7 @@ public final class PlanGenerator {
         for (int to = 0; to < swarm.replicas(); to++) { // all it says comes late, to each at another time
             long until = window.untilMicros() + random.exponential(random.pick(SHORT_MICROS));
             if (to != from) {
-                faults.add(new Clog(new Window(window.fromMicros(), until), from, to));
+                faults.add(new Clog(new TimeSpan(window.fromMicros(), until), from, to));
             }
         }
     }

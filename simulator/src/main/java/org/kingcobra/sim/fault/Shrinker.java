@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.Load;
+import org.kingcobra.sim.ClientLoad;
 import org.kingcobra.sim.Scenario;
 
 /**
@@ -108,15 +108,15 @@ public final class Shrinker {
     }
 
     private void shrinkLoad() {
-        Load load = smallest.load();
-        List<Load> smaller = new ArrayList<>();
+        ClientLoad load = smallest.load();
+        List<ClientLoad> smaller = new ArrayList<>();
         for (int clients = 1; clients < load.clients(); clients++) {
             smaller.add(load.withClients(clients));
         }
         for (int operations = 1; operations < load.operationsPerClient(); operations *= 2) {
             smaller.add(load.withOperations(operations));
         }
-        for (Load candidate : smaller) {
+        for (ClientLoad candidate : smaller) {
             if (accepts(smallest.with(candidate))) {
                 shrinkLoad();
                 return;

@@ -11,7 +11,7 @@ import org.kingcobra.sim.fault.DiskFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /** Single faults of each kind; they shrink towards the first node, the first moment and the mildest form. */
@@ -67,8 +67,8 @@ final class FaultArbitraries {
         return Arbitraries.longs().between(0, untilMicros);
     }
 
-    private Arbitrary<Window> windows() {
-        return Combinators.combine(moments(), moments()).as((from, length) -> new Window(from, from + length));
+    private Arbitrary<TimeSpan> windows() {
+        return Combinators.combine(moments(), moments()).as((from, length) -> new TimeSpan(from, from + length));
     }
 
     private Arbitrary<Fault> skews() {

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.sim.Load;
+import org.kingcobra.sim.ClientLoad;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.StateMachineWorkload.Asks;
@@ -124,12 +124,12 @@ public final class Sim {
                 liars);
         List<Fault> faults = new ArrayList<>();
         for (int liar = 0; liar < liars; liar++) {
-            faults.add(new Fault.ClientFault(clients - liars + liar, Window.ever(), byzantineClients.get(liar)));
+            faults.add(new Fault.ClientFault(clients - liars + liar, TimeSpan.ever(), byzantineClients.get(liar)));
         }
         plan.orElse(drawn.plan()).faults().stream()
                 .filter(fault -> plan.isPresent() || kinds.contains(fault.kind()))
                 .forEach(faults::add);
-        Load load = drawn.load().withClients(clients);
+        ClientLoad load = drawn.load().withClients(clients);
         return drawn.withWorkload(workload().name())
                 .with(new FaultPlan(faults))
                 .with(size.map(wanted -> load.withOperations(wanted.operations()))

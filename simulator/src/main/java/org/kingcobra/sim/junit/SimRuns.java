@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Marks;
-import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Shrinker;
@@ -56,7 +56,7 @@ final class SimRuns {
                 GroupSize.MAX_REPLICAS,
                 test.replicas());
         if (!test.replay().isEmpty()) {
-            Report report = run(Scenario.parse(test.replay()));
+            SimReport report = run(Scenario.parse(test.replay()));
             if (!report.isClean()) {
                 throw failure(report, "the schedule that was replayed");
             }
@@ -65,7 +65,7 @@ final class SimRuns {
         Marks reached = new Marks();
         for (int number = 0; number < test.schedules(); number++) {
             long seed = RandomStream.named(test.seed(), "schedule " + number).nextLong();
-            Report report = run(sim.adapt(Simulation.generate(seed, test.replicas())));
+            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas())));
             if (!report.isClean()) {
                 throw failure(smallest(report), "schedule " + (number + 1) + " of " + test.schedules());
             }
@@ -87,7 +87,7 @@ final class SimRuns {
 
     /** What stops the run itself, such as an assertion inside the service, is told with what replays it. */
     @SuppressWarnings("IllegalCatch") // a test's own service runs in there
-    private Report run(Scenario scenario) {
+    private SimReport run(Scenario scenario) {
         try {
             return Simulation.run(scenario, tested(scenario));
         } catch (RuntimeException | Error e) {
@@ -97,12 +97,12 @@ final class SimRuns {
     }
 
     /** The report of the run itself: where chance is at work, the same scenario may not fail again. */
-    private Report smallest(Report violating) {
+    private SimReport smallest(SimReport violating) {
         TreeSet<String> broken = new TreeSet<>();
         violating.violations().stream().map(Violation::invariant).forEach(broken::add);
-        AtomicReference<Report> smallest = new AtomicReference<>(violating);
+        AtomicReference<SimReport> smallest = new AtomicReference<>(violating);
         Predicate<Scenario> stillFails = smaller -> {
-            Report report = run(smaller);
+            SimReport report = run(smaller);
             boolean fails =
                     report.violations().stream().map(Violation::invariant).anyMatch(broken::contains);
             if (fails) {
@@ -114,9 +114,9 @@ final class SimRuns {
         return requireNonNull(smallest.get());
     }
 
-    private AssertionError failure(Report report, String which) {
+    private AssertionError failure(SimReport report, String which) {
         Timeline timeline = new Timeline(report.scenario().replicas());
-        Report again = Simulation.run(report.scenario(), tested(report.scenario()), timeline);
+        SimReport again = Simulation.run(report.scenario(), tested(report.scenario()), timeline);
         List<String> lines = new ArrayList<>();
         lines.add(which + " " + ReportText.headline(report));
         lines.addAll(ReportText.summary(report));

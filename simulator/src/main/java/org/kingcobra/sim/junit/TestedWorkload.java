@@ -4,10 +4,10 @@ import com.google.common.collect.ImmutableList;
 import java.util.List;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Order;
 import org.kingcobra.sim.check.StateComparison;
+import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Session;
@@ -78,7 +78,7 @@ record TestedWorkload(Workload own, List<Workload> copies, int comparedEvery) im
             }
 
             @Override
-            public List<Check> invariants(Findings findings, Order order) {
+            public List<Check> invariants(Violations findings, Order order) {
                 return ImmutableList.<Check>builder()
                         .add(new StateComparison(comparedEvery, findings))
                         .addAll(session.invariants(findings, order))

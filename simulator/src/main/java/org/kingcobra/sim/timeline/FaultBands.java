@@ -5,7 +5,7 @@ import java.util.List;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Fault;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.timeline.Moment.Kind;
 
 /** What ails a node at a moment, for the ground of its column. */
@@ -38,9 +38,9 @@ final class FaultBands {
     List<Moment> beginnings() {
         List<Moment> beginnings = new ArrayList<>();
         for (Fault fault : scenario.plan().faults()) {
-            Window window = during(fault);
+            TimeSpan window = during(fault);
             if (window.fromMicros() > 0 && window.lengthMicros() > 0) {
-                String until = window.untilMicros() == Window.EVER_MICROS
+                String until = window.untilMicros() == TimeSpan.EVER_MICROS
                         ? "from here on: "
                         : "until " + Names.time(window.untilMicros()) + ": ";
                 String what = until + FaultWords.what(fault, scenario.replicas());
@@ -58,13 +58,13 @@ final class FaultBands {
                                 && scenario.replicas() + client.client() == node));
     }
 
-    private Window during(Fault fault) {
-        Window window = fault.during();
+    private TimeSpan during(Fault fault) {
+        TimeSpan window = fault.during();
         if (fault instanceof Fault.Byzantine || fault instanceof Fault.Twins || fault instanceof Fault.ClientFault) {
             return window;
         }
         long until = Math.min(window.untilMicros(), healedMicros);
-        return new Window(Math.min(window.fromMicros(), until), until);
+        return new TimeSpan(Math.min(window.fromMicros(), until), until);
     }
 
     /** Whom a fault concerns by name; what concerns all links is told in the head of the page. */

@@ -3,7 +3,7 @@ package org.kingcobra.sim.timeline;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.kingcobra.sim.fault.Fault;
-import org.kingcobra.sim.fault.Window;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /** A fault as a sentence. */
@@ -23,8 +23,8 @@ final class FaultWords implements Fault.Cases<String> {
         return fault.match(new FaultWords(replicas));
     }
 
-    private static String when(Window window) {
-        if (window.untilMicros() == Window.EVER_MICROS) {
+    private static String when(TimeSpan window) {
+        if (window.untilMicros() == TimeSpan.EVER_MICROS) {
             return window.fromMicros() == 0 ? "always" : "from " + Names.time(window.fromMicros());
         }
         String from = Names.time(window.fromMicros());

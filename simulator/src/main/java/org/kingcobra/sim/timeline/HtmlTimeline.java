@@ -2,7 +2,7 @@ package org.kingcobra.sim.timeline;
 
 import com.google.common.html.HtmlEscapers;
 import java.util.List;
-import org.kingcobra.sim.Report;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.timeline.Moment.Kind;
 
 /** A run as a page of HTML that needs nothing else: a column for each node, time downwards. */
@@ -48,12 +48,12 @@ public final class HtmlTimeline {
 
     private static final int NODE_WIDTH = 120;
 
-    private final Report report;
+    private final SimReport report;
     private final Timeline timeline;
     private final FaultBands bands;
     private final StringBuilder page = new StringBuilder();
 
-    private HtmlTimeline(Report report, Timeline timeline) {
+    private HtmlTimeline(SimReport report, Timeline timeline) {
         this.report = report;
         this.timeline = timeline;
         this.bands = new FaultBands(report.scenario(), timeline.healedMicros());
@@ -64,7 +64,7 @@ public final class HtmlTimeline {
      *
      * @param timeline what was written down in it
      */
-    public static String of(Report report, Timeline timeline) {
+    public static String of(SimReport report, Timeline timeline) {
         return new HtmlTimeline(report, timeline).write();
     }
 

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Mark;
-import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -21,15 +21,15 @@ public final class ReportText {
     /** Lines for violations: where there are more, the last says how many. */
     static final int VIOLATION_LINES = 3;
 
-    private final Report report;
+    private final SimReport report;
     private final ImmutableList.Builder<String> lines = ImmutableList.builder();
 
-    private ReportText(Report report) {
+    private ReportText(SimReport report) {
         this.report = report;
     }
 
     /** All of it: how to replay the run comes last. */
-    public static List<String> lines(Report report) {
+    public static List<String> lines(SimReport report) {
         ImmutableList.Builder<String> lines = ImmutableList.builder();
         if (!report.isClean()) {
             lines.add(headline(report));
@@ -47,12 +47,12 @@ public final class ReportText {
     }
 
     /** What was violated, in which group, under which faults; at most 11 lines. */
-    public static List<String> summary(Report report) {
+    public static List<String> summary(SimReport report) {
         return new ReportText(report).write();
     }
 
     /** What was violated first, in words. */
-    public static String headline(Report report) {
+    public static String headline(SimReport report) {
         Violation first = report.violations().get(0);
         return "violates " + first.invariant() + ", that " + first.broken();
     }
@@ -85,7 +85,7 @@ public final class ReportText {
     }
 
     /** Every fault of a plan, in order of time. */
-    static List<String> faults(Report report) {
+    static List<String> faults(SimReport report) {
         Scenario scenario = report.scenario();
         return scenario.plan().faults().stream()
                 .sorted(Comparator.comparingLong(fault -> fault.during().fromMicros()))

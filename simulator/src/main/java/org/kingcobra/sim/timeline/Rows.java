@@ -3,7 +3,7 @@ package org.kingcobra.sim.timeline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.kingcobra.sim.Report;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.timeline.Moment.Kind;
 
@@ -16,7 +16,7 @@ final class Rows {
 
     private Rows() {}
 
-    static List<Row> of(Report report, Timeline timeline, List<Moment> faults) {
+    static List<Row> of(SimReport report, Timeline timeline, List<Moment> faults) {
         List<Moment> rare = new ArrayList<>(faults);
         List<Moment> ordinary = new ArrayList<>();
         timeline.moments().forEach(moment -> (moment.kind().isOrdinary() ? ordinary : rare).add(moment));
@@ -49,7 +49,7 @@ final class Rows {
         return rows;
     }
 
-    private static Moment moment(Violation violation, Report report) {
+    private static Moment moment(Violation violation, SimReport report) {
         return new Moment(
                 violation.atMicros(),
                 violation.node(),

@@ -13,12 +13,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Linearizability;
 import org.kingcobra.sim.check.Linearizability.Operation;
 import org.kingcobra.sim.check.Linearizability.Verdict;
 import org.kingcobra.sim.check.Order;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
 
 /**
  * I7 as clients see it: what they asked and were told, fast reads included, could have happened one operation at a time. What a
@@ -35,14 +35,14 @@ final class LinearRegisters implements Check {
     private record Placed(
             long place, long calledMicros, long returnedMicros, ByteString input, Optional<Reply> output) {}
 
-    private final Findings findings;
+    private final Violations findings;
     private final Order order;
     private final List<Asked> asked = new ArrayList<>();
     private final Map<Asked, Long> calledMicros = new HashMap<>(); // never iterated
     private final Map<OperationId, Operation<OperationId, Reply>> answers = new HashMap<>(); // never iterated
     private final List<Operation<OrderedRegister.Input, Reply>> history = new ArrayList<>();
 
-    LinearRegisters(Findings findings, Order order) {
+    LinearRegisters(Violations findings, Order order) {
         this.findings = findings;
         this.order = order;
     }

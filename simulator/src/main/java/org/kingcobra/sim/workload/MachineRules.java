@@ -12,9 +12,9 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.sim.check.Bytes;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.workload.StateMachineWorkload.Watched;
 
 /**
@@ -61,7 +61,7 @@ final class MachineRules implements Model {
     }
 
     /** Hears when something happens, and says what was broken until then. */
-    Check reportingTo(Findings findings) {
+    Check reportingTo(Violations findings) {
         return new Check() {
             @Override
             public void executed(Executed event) {

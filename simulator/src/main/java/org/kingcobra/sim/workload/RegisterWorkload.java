@@ -7,9 +7,9 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /** A few registers that are read, in order and outside it, written and compared-and-set; its history is judged by the search for a linear order. */
@@ -72,7 +72,7 @@ public final class RegisterWorkload implements Workload {
             }
 
             @Override
-            public List<Check> invariants(Findings findings, Order order) {
+            public List<Check> invariants(Violations findings, Order order) {
                 return List.of(new LinearRegisters(findings, order));
             }
         };

@@ -3,9 +3,9 @@ package org.kingcobra.sim.workload;
 import java.util.List;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /** A workload in one run. */
@@ -29,7 +29,7 @@ public interface Session {
     Model model();
 
     /** What must hold beyond what holds of every service; violations go to the findings; the order is that of the run. */
-    default List<Check> invariants(Findings findings, Order order) {
+    default List<Check> invariants(Violations findings, Order order) {
         return List.of();
     }
 }

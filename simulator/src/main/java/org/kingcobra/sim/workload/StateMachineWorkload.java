@@ -10,9 +10,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Findings;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /**
@@ -76,7 +76,7 @@ public record StateMachineWorkload(
             }
 
             @Override
-            public List<Check> invariants(Findings findings, Order order) {
+            public List<Check> invariants(Violations findings, Order order) {
                 return List.of(rules.reportingTo(findings));
             }
         };

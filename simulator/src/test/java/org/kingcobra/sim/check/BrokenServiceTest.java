@@ -15,11 +15,11 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.sim.Load;
+import org.kingcobra.sim.ClientLoad;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Observer;
-import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.workload.Size;
@@ -31,7 +31,7 @@ class BrokenServiceTest {
 
     @Test
     void theFirstDivergingCommandOfAServiceThatIsNotDeterministicIsNamedAndNoReplicaConvicted() {
-        Report report = run(3);
+        SimReport report = run(3);
         Violation first = report.violations().get(0);
         assertEquals("I1", first.invariant(), report.violations().toString());
         assertTrue(first.what().startsWith("command "), first.what());
@@ -64,7 +64,7 @@ class BrokenServiceTest {
 
     @Test
     void statesThatDifferAreToldThoughNoReplyDiffers() {
-        Report report = run(counter -> new Secretive(counter.incrementAndGet()));
+        SimReport report = run(counter -> new Secretive(counter.incrementAndGet()));
         assertFalse(report.isClean());
         assertTrue(
                 report.violations()
@@ -77,7 +77,7 @@ class BrokenServiceTest {
     @Test
     void aServiceThatLooksAtAClockOrAtTheOrderOfAHashMapConvictsNobody() {
         for (Factory factory : List.<Factory>of(unused -> new Timed(), unused -> new Unordered())) {
-            Report report = run(factory);
+            SimReport report = run(factory);
             Violation first = report.violations().get(0);
             assertEquals("I1", first.invariant(), report.violations().toString());
             assertTrue(first.what().startsWith("command 0 of equal batches, operation 1 of client "), first.what());
@@ -91,7 +91,7 @@ class BrokenServiceTest {
     void aReplicaThatAServiceHasMadeDivergeIsGivenTheStateOfTheOthers() {
         int third = 3; // one machine is made first, for the model
         List<Integer> diverged = new ArrayList<>();
-        Report report = run(counter -> new Slip(counter.incrementAndGet() == third), new Observer() {
+        SimReport report = run(counter -> new Slip(counter.incrementAndGet() == third), new Observer() {
             @Override
             public void diverged(long atMicros, int seat, long sequence) {
                 diverged.add(seat);
@@ -114,7 +114,7 @@ class BrokenServiceTest {
 
     @Test
     void aServiceThatThrowsAtWhatHonestClientsAskIsFoundThoughAllReplicasDoSoAlike() {
-        Report report = run(counter -> new Throwing());
+        SimReport report = run(counter -> new Throwing());
         Violation first = report.violations().get(0);
         assertEquals("I17", first.invariant(), report.violations().toString());
         assertTrue(
@@ -125,13 +125,13 @@ class BrokenServiceTest {
     @Test
     void whatAServiceSaysOfASnapshotThatItCannotReadIsTold() {
         int third = 3;
-        Report report = run(counter -> new Forgetful(counter.incrementAndGet() == third));
+        SimReport report = run(counter -> new Forgetful(counter.incrementAndGet() == third));
         assertTrue(
                 report.violations().toString().contains("IllegalArgumentException: expected a count, got 8"),
                 report.violations().toString());
     }
 
-    private static Report run(int honestUntil) {
+    private static SimReport run(int honestUntil) {
         return run(counter -> new Counter(counter.incrementAndGet(), honestUntil));
     }
 
@@ -139,14 +139,14 @@ class BrokenServiceTest {
         StateMachine create(AtomicInteger instances);
     }
 
-    private static Report run(Factory factory) {
+    private static SimReport run(Factory factory) {
         return run(factory, new Observer() {});
     }
 
-    private static Report run(Factory factory, Observer watcher) {
+    private static SimReport run(Factory factory, Observer watcher) {
         AtomicInteger instances = new AtomicInteger();
         Scenario scenario = new Scenario(
-                4, 1, "broken", SETTINGS, new Load(1, 20, 1, 1_000), 100_000, false, new FaultPlan(List.of()));
+                4, 1, "broken", SETTINGS, new ClientLoad(1, 20, 1, 1_000), 100_000, false, new FaultPlan(List.of()));
         return Simulation.run(
                 scenario,
                 new StateMachineWorkload(

@@ -308,7 +308,7 @@ class ChecksTest {
         for (int i = 0; i < 10; i++) {
             told.checks.held(i, 0, new ResourceUsage(17, 0, 0));
         }
-        assertEquals(Findings.EACH_MAX, told.checks.violations().size());
+        assertEquals(Violations.EACH_MAX, told.checks.violations().size());
         assertThrows(IllegalArgumentException.class, () -> new Violation("I22", 0, 0, 0, "of nothing"));
     }
 }

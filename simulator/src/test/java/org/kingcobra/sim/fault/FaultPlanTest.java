@@ -62,7 +62,7 @@ class FaultPlanTest {
 
     @Test
     void overlappingGroupsMakeABridge() {
-        Fault.Partition bridge = new Fault.Partition(Window.ever(), List.of(List.of(0, 1), List.of(1, 2)));
+        Fault.Partition bridge = new Fault.Partition(TimeSpan.ever(), List.of(List.of(0, 1), List.of(1, 2)));
         assertFalse(bridge.cuts(0, 1));
         assertFalse(bridge.cuts(1, 2));
         assertTrue(bridge.cuts(0, 2));

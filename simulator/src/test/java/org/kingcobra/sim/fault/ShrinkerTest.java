@@ -39,13 +39,13 @@ class ShrinkerTest {
     private static Scenario withBoth(Scenario scenario) {
         List<Fault> faults = new ArrayList<>(scenario.plan().faults());
         faults.add(faults.size() / 3, new Fault.Crash(2, 70_000));
-        faults.add(new Fault.Byzantine(1, Window.ever(), Behaviour.EQUIVOCATOR));
+        faults.add(new Fault.Byzantine(1, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
         return scenario.with(new FaultPlan(faults));
     }
 
     @Test
     void faultsBecomeShorterAndMilder() {
-        Fault partition = new Fault.Partition(new Window(0, 1 << 20), List.of(List.of(0, 1), List.of(2, 3)));
+        Fault partition = new Fault.Partition(new TimeSpan(0, 1 << 20), List.of(List.of(0, 1), List.of(2, 3)));
         Scenario failing = Simulation.generate(1, 4).with(FaultPlan.of(partition));
         Scenario shrunk = Shrinker.shrink(failing, scenario -> cuts(scenario.plan(), 0, 3), RUNS);
         Fault.Partition left = (Fault.Partition) shrunk.plan().faults().get(0);

@@ -16,8 +16,8 @@ import org.kingcobra.bft.internal.order.SignedStopData;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.Stage;
 import org.kingcobra.sim.fault.Behaviour;
@@ -193,7 +193,7 @@ class AgreementScenariosTest {
                     .survives()
                     .lied(Behaviour.INVALID_SIGNATURES);
         }
-        Report withRealKeys = Simulation.run(Scenario.parse(
+        SimReport withRealKeys = Simulation.run(Scenario.parse(
                 "v1:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:1.10.3.20000:2000000:within.ED25519:"
                         + "byz,0,0-ever,INVALID_SIGNATURES"));
         assertEquals(List.of(), withRealKeys.violations());

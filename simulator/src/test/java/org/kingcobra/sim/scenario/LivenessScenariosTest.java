@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Mark;
-import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.Stage;
 import org.kingcobra.sim.fault.Behaviour;
@@ -141,7 +141,7 @@ class LivenessScenariosTest {
                 + "byz,1,0-ever,TIME_LIAR+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
                 + "+pause,3,500000-1200000+links,0-ever,100,1000,10000,0,0";
         for (int seed = 0; seed < SEEDS; seed++) {
-            Report report = Simulation.run(Scenario.parse(replay).withSeed(seed));
+            SimReport report = Simulation.run(Scenario.parse(replay).withSeed(seed));
             assertEquals(List.of(), report.violations(), "seed " + seed);
             assertTrue(report.marks().has(Mark.TIME_AGREED));
             assertTrue(report.lies().containsKey(Behaviour.TIME_LIAR), "no clock has lied");

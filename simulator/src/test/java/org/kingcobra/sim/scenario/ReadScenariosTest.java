@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.Mark;
-import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 
@@ -27,7 +27,7 @@ class ReadScenariosTest {
     @Attack("L18")
     void equalAnswersOfALiarAndALaggardAreNotRead(String behaviour) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Report report = run(LIAR_AND_LAGGARD.replace("STALE", behaviour), seed);
+            SimReport report = run(LIAR_AND_LAGGARD.replace("STALE", behaviour), seed);
             assertTrue(report.marks().count(Mark.READ_FAST) >= 10, "fast reads of seed " + seed);
             assertTrue(report.lies().containsKey(Behaviour.valueOf(behaviour)), "nobody has lied with seed " + seed);
         }
@@ -43,8 +43,8 @@ class ReadScenariosTest {
         }
     }
 
-    private static Report run(String replay, long seed) {
-        Report report = Simulation.run(Scenario.parse(replay).withSeed(seed));
+    private static SimReport run(String replay, long seed) {
+        SimReport report = Simulation.run(Scenario.parse(replay).withSeed(seed));
         assertEquals(List.of(), report.violations(), () -> report.scenario().toString());
         return report;
     }

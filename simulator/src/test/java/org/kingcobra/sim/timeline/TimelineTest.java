@@ -18,8 +18,8 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.Counting;
-import org.kingcobra.sim.Report;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.timeline.Moment.Kind;
@@ -36,7 +36,7 @@ class TimelineTest {
     @Test
     void whatNodesDoTogetherStandsInOneLineInEachOfTheirColumns() {
         Timeline timeline = new Timeline(4);
-        Report report = run(LEADERLESS, Counting::new, timeline);
+        SimReport report = run(LEADERLESS, Counting::new, timeline);
         assertTrue(report.isClean(), report.violations().toString());
         List<Row> rows = Rows.of(report, timeline, List.of());
         for (Row row : rows) {
@@ -97,7 +97,7 @@ class TimelineTest {
     void whoCameToSomethingElseIsNamed() {
         AtomicInteger machines = new AtomicInteger();
         Timeline timeline = new Timeline(4);
-        Report report = run(Scenario.parse(GROUP + "none"), () -> new Named(machines.incrementAndGet()), timeline);
+        SimReport report = run(Scenario.parse(GROUP + "none"), () -> new Named(machines.incrementAndGet()), timeline);
         assertFalse(report.isClean());
         Moment first = timeline.moments().stream()
                 .filter(moment -> moment.kind() == Kind.DIFFERS)
@@ -117,7 +117,7 @@ class TimelineTest {
         }
     }
 
-    private static Report run(Scenario scenario, Supplier<StateMachine> machine, Timeline timeline) {
+    private static SimReport run(Scenario scenario, Supplier<StateMachine> machine, Timeline timeline) {
         return Simulation.run(
                 scenario,
                 new StateMachineWorkload("test", Size.USUAL, machine, (client, number, random) -> ByteString.EMPTY),

@@ -9,7 +9,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.sim.Report;
+import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.jqwik.FaultPlans;
@@ -38,7 +38,7 @@ class GuestbookTest {
     void everybodyReadsTheSameGuestbook(@ForAll("scenarios") Scenario scenario) {
         StateMachineWorkload guestbook = new StateMachineWorkload(
                 "guestbook", Size.USUAL, Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));
-        Report report = Simulation.run(scenario.withWorkload("guestbook"), guestbook);
+        SimReport report = Simulation.run(scenario.withWorkload("guestbook"), guestbook);
         assertTrue(report.isClean(), report::toString);
     }
 }

@@ -1,0 +1,228 @@
+package org.kingcobra.cli.fuse;
+
+import com.google.common.collect.SortedMultiset;
+import com.google.common.collect.TreeMultiset;
+import java.math.BigDecimal;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.fuse.ReadingsFile.Ends;
+import org.kingcobra.cli.fuse.ReadingsFile.Label;
+
+/**
+ * What has to be known of a whole file before its first round can be fused: its sensors, how large and how fine its numbers are,
+ * and whether its rounds are in order. Takes memory for each sensor, not for each line.
+ */
+final class FileSurvey implements ReadingsFile.Sink {
+    /** Malformed lines that are reported one by one. */
+    static final int REPORTED_MAX = 20;
+
+    /** A number next to nothing has so many digits; far from the ends of an int, for sums. */
+    private static final int NO_DIGITS = -1 << 20;
+
+    /** The width of an interval is printed to so many digits. */
+    private static final int WIDTH_DIGITS = 4;
+
+    /** An order in which rounds may come. Where one holds, the readings of a round stand together. */
+    enum Order {
+        TIME,
+        TIME_BACKWARDS,
+        TEXT,
+        TEXT_BACKWARDS,
+        /** 1, 2, 10, or r1, r2, r10. */
+        NUMBER,
+        NUMBER_BACKWARDS;
+
+        private int compare(Label one, Label other) {
+            return switch (this) {
+                case TIME -> Long.compare(one.nanos().orElse(0), other.nanos().orElse(0));
+                case TIME_BACKWARDS -> TIME.compare(other, one);
+                case TEXT -> one.text().compareTo(other.text());
+                case TEXT_BACKWARDS -> TEXT.compare(other, one);
+                case NUMBER -> {
+                    int byLength =
+                            Integer.compare(one.text().length(), other.text().length());
+                    yield byLength == 0 ? TEXT.compare(one, other) : byLength;
+                }
+                case NUMBER_BACKWARDS -> NUMBER.compare(other, one);
+            };
+        }
+    }
+
+    /** What is known of one sensor. */
+    private static final class Facts {
+        private int digits = NO_DIGITS;
+        private int widthDigits = -NO_DIGITS;
+        private Optional<Object> lastRound = Optional.empty();
+        private Optional<Ends> lastEnds = Optional.empty();
+        private boolean repeats;
+        private long earliestNanos = Long.MAX_VALUE;
+        private long latestNanos = Long.MIN_VALUE;
+        private long readings;
+
+        /** The mean time from one reading to the next; 0 where there is none. */
+        long gapNanos() {
+            return readings < 2 ? 0 : (latestNanos - earliestNanos) / (readings - 1);
+        }
+    }
+
+    private final String file;
+    private final Consumer<String> report;
+    private final Map<String, Facts> sensors = new LinkedHashMap<>();
+    private final Set<Order> orders = EnumSet.allOf(Order.class);
+    private Optional<Label> last = Optional.empty();
+    private int decimals;
+
+    /** How many numbers other than 0 have so many decimals. */
+    private final SortedMultiset<Integer> numbersByDecimals = TreeMultiset.create();
+
+    private long readings;
+    private long malformed;
+    private boolean isJoined;
+
+    private FileSurvey(String file, Consumer<String> report) {
+        this.file = file;
+        this.report = report;
+    }
+
+    /** Reads the whole file once; each malformed line is reported as {@code FILE:LINE: expected ...}, up to a limit. */
+    static FileSurvey of(ReadingsFile file, Consumer<String> report) throws UsageException {
+        FileSurvey survey = new FileSurvey(file.name(), report);
+        file.forEach(survey);
+        if (survey.malformed > REPORTED_MAX) {
+            report.accept(file.name() + ": " + (survey.malformed - REPORTED_MAX) + " more malformed lines");
+        }
+        if (survey.sensors.isEmpty()) {
+            throw new UsageException("expected at least one reading in " + file.name());
+        }
+        return survey;
+    }
+
+    @Override
+    public void reading(Label round, String sensor, Optional<Ends> ends) {
+        readings++;
+        if (!last.equals(Optional.of(round))) {
+            last.ifPresent(before -> orders.removeIf(order -> order.compare(before, round) > 0));
+            last = Optional.of(round);
+        }
+        Facts facts = sensors.computeIfAbsent(sensor, unused -> new Facts());
+        if (ends.isEmpty()) {
+            return;
+        }
+        BigDecimal lo = ends.get().lo();
+        BigDecimal hi = ends.get().hi();
+        BigDecimal width = hi.subtract(lo);
+        decimals = Math.max(decimals, Math.max(lo.scale(), hi.scale()));
+        if (lo.signum() != 0) {
+            numbersByDecimals.add(lo.scale());
+        }
+        facts.digits = Math.max(facts.digits, Math.max(digits(lo), digits(hi)));
+        facts.widthDigits = width.signum() == 0 ? facts.widthDigits : Math.min(facts.widthDigits, digits(width));
+        Optional<Object> key = Optional.of(round.key());
+        facts.repeats |= facts.lastRound.equals(key)
+                && facts.lastEnds.filter(ends.get()::isSame).isEmpty();
+        long nanos = round.nanos().orElse(0);
+        facts.earliestNanos = Math.min(facts.earliestNanos, nanos);
+        facts.latestNanos = Math.max(facts.latestNanos, nanos);
+        facts.readings++;
+        facts.lastRound = key;
+        facts.lastEnds = ends;
+    }
+
+    /** Digits before the decimal point; of a number below 0.1 less than none. */
+    private static int digits(BigDecimal number) {
+        return number.signum() == 0 ? NO_DIGITS : number.precision() - number.scale();
+    }
+
+    @Override
+    public void header() {
+        isJoined = true;
+    }
+
+    @Override
+    public void malformed(long line, String expected) {
+        malformed++;
+        if (malformed <= REPORTED_MAX) {
+            report.accept(file + ":" + line + ": " + expected);
+        }
+    }
+
+    /** Ids in order of first appearance. */
+    List<String> sensors() {
+        return List.copyOf(sensors.keySet());
+    }
+
+    /** Sensors that never had a reading, such as a switch among thermometers. */
+    List<String> silent() {
+        return sensors.entrySet().stream()
+                .filter(sensor -> sensor.getValue().readings == 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    boolean isMalformed() {
+        return malformed > 0;
+    }
+
+    /** How many readings there are, those that are missing included. */
+    long readings() {
+        return readings;
+    }
+
+    /** How long half of the sensors take at most from one reading to the next. */
+    long gapNanos() {
+        long[] gaps =
+                sensors.values().stream().mapToLong(Facts::gapNanos).sorted().toArray();
+        return gaps[gaps.length / 2];
+    }
+
+    /** One unit of the last decimal that half of the numbers have: a smaller half-width would promise more than they say. */
+    BigDecimal resolution() {
+        int usual = numbersByDecimals.stream()
+                .skip(numbersByDecimals.size() / 2)
+                .findFirst()
+                .orElse(0);
+        return BigDecimal.valueOf(1, usual);
+    }
+
+    /** Whether a second header shows that two files were put together. */
+    boolean isJoined() {
+        return isJoined;
+    }
+
+    boolean isIn(Order order) {
+        return orders.contains(order);
+    }
+
+    /** How many sensors have two different readings for one round, one after the other. */
+    long repeating() {
+        return sensors.values().stream().filter(facts -> facts.repeats).count();
+    }
+
+    /**
+     * The finest scale on which every point that may qualify is a legal end. Such a point lies in the readings of more than tau
+     * sensors, so the sensor that comes after tau others limits it, and tau faulty ones cannot make the scale coarse.
+     */
+    UnitScale scale(int tau) {
+        int digits = -after(tau, facts -> -facts.digits);
+        int widthDigits = after(tau, facts -> facts.widthDigits);
+        int places = Math.max(UnitScale.PLACES_MIN, widthDigits == -NO_DIGITS ? decimals : WIDTH_DIGITS - widthDigits);
+        int fine = Math.min(Math.max(places, decimals), UnitScale.DIGITS_MAX - digits);
+        return new UnitScale(fine, Math.min(places, Math.max(UnitScale.PLACES_MIN, fine)));
+    }
+
+    private int after(int tau, ToIntFunction<Facts> number) {
+        return sensors.values().stream()
+                .mapToInt(number)
+                .sorted()
+                .skip(tau)
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,106 @@
+package org.kingcobra.cli.fuse;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.stream.Collectors;
+import org.kingcobra.fusion.FusionResult.Fused;
+
+/**
+ * Prints fused rounds as they come: CSV, or one JSON object a round. Lines end with a line feed on every system. Bounds are rounded
+ * outward, so that they hold what they promise.
+ */
+final class FusedRowPrinter implements FusedRow.Sink {
+    static final String SCHEMA = "kingcobra.fuse.round";
+    static final int SCHEMA_VERSION = 1;
+
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private final PrintWriter out;
+    private final UnitScale scale;
+    private final boolean isJson;
+    private boolean hasHeader;
+
+    FusedRowPrinter(PrintWriter out, UnitScale scale, boolean isJson) {
+        this.out = out;
+        this.scale = scale;
+        this.isJson = isJson;
+        hasHeader = isJson;
+    }
+
+    @Override
+    public void row(FusedRow row) {
+        if (!hasHeader) {
+            out.print("round,outcome,lo,hi,estimate,accused\n");
+            hasHeader = true;
+        }
+        out.print(isJson ? json(row) : csv(row));
+        out.print('\n');
+    }
+
+    private String csv(FusedRow row) {
+        String numbers = row.fused()
+                .map(fused -> lo(fused) + "," + hi(fused) + "," + estimate(fused))
+                .orElse(",,");
+        String accused = row.accused().stream().map(id -> quoted(id, ";\"")).collect(Collectors.joining(";"));
+        return quoted(row.round(), ",\"") + "," + row.outcome() + "," + numbers + "," + quoted(accused, ",\"");
+    }
+
+    /** The text as one field: in quotes if it has any of the special characters. */
+    private static String quoted(String text, String special) {
+        return text.chars().anyMatch(character -> special.indexOf(character) >= 0)
+                ? '"' + text.replace("\"", "\"\"") + '"'
+                : text;
+    }
+
+    private String lo(Fused fused) {
+        return scale.format(fused.bounds().lo(), RoundingMode.FLOOR);
+    }
+
+    private String hi(Fused fused) {
+        return scale.format(fused.bounds().hi(), RoundingMode.CEILING);
+    }
+
+    private String estimate(Fused fused) {
+        return scale.format(fused.estimate().value(), RoundingMode.HALF_EVEN);
+    }
+
+    /** How far the truth can be from the estimate: it lies within the bounds. */
+    private String errorMax(Fused fused) {
+        BigDecimal estimate = new BigDecimal(estimate(fused));
+        BigDecimal below = estimate.subtract(new BigDecimal(lo(fused)));
+        return below.max(new BigDecimal(hi(fused)).subtract(estimate)).toPlainString();
+    }
+
+    private String json(FusedRow row) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            json.writeStartObject();
+            json.writeStringField("schema", SCHEMA);
+            json.writeNumberField("version", SCHEMA_VERSION);
+            json.writeStringField("round", row.round());
+            json.writeStringField("outcome", row.outcome());
+            if (row.fused().isPresent()) {
+                Fused fused = row.fused().get();
+                json.writeStringField("lo", lo(fused));
+                json.writeStringField("hi", hi(fused));
+                json.writeStringField("estimate", estimate(fused));
+                json.writeStringField("estimator", fused.estimate().estimator().name());
+                json.writeStringField("error_max", errorMax(fused));
+            }
+            json.writeArrayFieldStart("accused");
+            for (String sensor : row.accused()) {
+                json.writeString(sensor);
+            }
+            json.writeEndArray();
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new AssertionError("a string writer does no input or output", e);
+        }
+        return text.toString();
+    }
+}

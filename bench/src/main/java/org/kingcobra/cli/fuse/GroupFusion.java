@@ -1,0 +1,181 @@
+package org.kingcobra.cli.fuse;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.EngineSettings;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.fusion.BrooksIyengar;
+import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.FusionParameters;
+import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.SensorReport;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.FusionAnswer;
+import org.kingcobra.fusion.service.FusionClient;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.fusion.service.ReadingLimits;
+import org.kingcobra.fusion.service.Sensor;
+
+/**
+ * Fuses a file's rounds through the replicated service on a group of four: every sensor is an identity of its own that signs its
+ * own readings.
+ */
+final class GroupFusion implements RoundReader.Sink {
+    private static final int REPLICAS = 4;
+
+    /** No leader fails here, so a slow machine must not be mistaken for one that did. */
+    private static final int LEADER_TIMEOUT_MILLIS = 20_000;
+
+    private static final String CHANNEL = "file";
+
+    private final List<String> names;
+    private final FusedRow.Sink rows;
+    private final List<FusionClient> sensors;
+    private final FusionClient owner;
+    private final FusionConfig config;
+    private final List<RoundReadings> waiting = new ArrayList<>();
+    private long nextRound;
+
+    private GroupFusion(ReplicaGroup group, Task task) {
+        this.names = task.sensors();
+        this.rows = task.rows();
+        List<Identity> identities =
+                Stream.generate(Identities::generate).limit(names.size()).toList();
+        sensors = identities.stream().map(group::client).map(FusionClient::new).toList();
+        owner = new FusionClient(group.client(Identities.generate()));
+        List<Sensor> listed = IntStream.range(0, identities.size())
+                .mapToObj(i -> new Sensor(identities.get(i).id(), "sensor-" + i))
+                .toList();
+        ChannelRules rules = new ChannelRules(
+                new ChannelRules.Unit("unit", 0),
+                listed,
+                task.parameters().tau(),
+                ReadingLimits.ANY,
+                task.estimator(),
+                CloseRule.BY_OWNER,
+                0);
+        config = done(owner.create(CHANNEL, rules));
+    }
+
+    /** What to fuse, how, and who takes the result. */
+    record Task(FusionParameters parameters, Estimator estimator, List<String> sensors, FusedRow.Sink rows) {}
+
+    /** Fuses all rounds on the library's own engine, unless another is named. */
+    static void fuse(Task task, Optional<String> engine, RoundReader.Rounds rounds) throws UsageException {
+        int sensors = task.sensors().size();
+        if (sensors > FusionService.SENSORS_PER_CHANNEL_MAX) {
+            throw new UsageException("expected at most " + FusionService.SENSORS_PER_CHANNEL_MAX
+                    + " sensors, which is what a group fuses, got " + sensors
+                    + "; --local fuses any number, without a group");
+        }
+        GroupOptions patient = GroupOptions.DEFAULT.withSettings(
+                EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS));
+        GroupOptions options = engine.map(patient::withEngine).orElse(patient);
+        try (ReplicaGroup group = Replicas.embedded(REPLICAS, options, FusionService.MOUNT)) {
+            GroupFusion fusion = new GroupFusion(group, task);
+            rounds.forEach(fusion);
+            fusion.fuseWaiting();
+        }
+    }
+
+    @Override
+    public void round(RoundReadings round) {
+        waiting.add(round);
+        if (waiting.size() == FusionService.openRoundsMax(sensors.size())) {
+            fuseWaiting();
+        }
+    }
+
+    /** Submits the readings of the waiting rounds, all sensors at once, then closes the rounds. */
+    private void fuseWaiting() {
+        List<RoundReadings> unique =
+                waiting.stream().filter(RoundReadings::isLabelUnique).toList();
+        Iterator<FusionResult> results = unique.isEmpty() ? Collections.emptyIterator() : fuse(unique);
+        for (RoundReadings round : waiting) {
+            rows.row(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round.label()));
+        }
+        waiting.clear();
+    }
+
+    private Iterator<FusionResult> fuse(List<RoundReadings> rounds) {
+        List<CompletableFuture<FusionAnswer<List<FusionStatus>>>> submitted = new ArrayList<>();
+        for (int sensor = 0; sensor < sensors.size(); sensor++) {
+            List<Reading> signed = signed(sensor, rounds);
+            if (!signed.isEmpty()) {
+                submitted.add(sensors.get(sensor).submit(config, signed));
+            }
+        }
+        submitted.forEach(answer -> done(answer).forEach(GroupFusion::expectTaken));
+        List<Long> numbers =
+                LongStream.range(nextRound, nextRound + rounds.size()).boxed().toList();
+        nextRound += rounds.size();
+        Map<Long, FusionResult> results = new TreeMap<>();
+        for (FusionAnswer.RoundAnswer answer : done(owner.close(CHANNEL, numbers))) {
+            answer.round().ifPresent(closed -> results.put(closed.round(), closed.result()));
+        }
+        if (!results.keySet().containsAll(numbers)) {
+            throw new GroupStartException(
+                    "the group did not close every round from " + rounds.get(0).label() + " on");
+        }
+        return results.values().iterator();
+    }
+
+    /** What the sensor gave first for each round: the order takes one reading. */
+    private List<Reading> signed(int sensor, List<RoundReadings> rounds) {
+        List<Reading> signed = new ArrayList<>();
+        for (int i = 0; i < rounds.size(); i++) {
+            long number = nextRound + i;
+            rounds.get(i).given().get(sensor).stream()
+                    .findFirst()
+                    .ifPresent(interval -> signed.add(new Reading(number, interval.lo(), interval.hi())));
+        }
+        return signed;
+    }
+
+    private FusedRow row(RoundReadings round, FusionResult closed) {
+        List<SensorReport> reports = round.reports();
+        // the file shows more than the order has seen: two readings of one sensor
+        boolean contradicts = reports.contains(SensorReport.equivocator());
+        return FusedRow.of(
+                round.label(),
+                names,
+                contradicts
+                        ? BrooksIyengar.fuse(
+                                config.rules().parameters(),
+                                reports,
+                                config.rules().estimator())
+                        : closed);
+    }
+
+    private static void expectTaken(FusionStatus status) {
+        if (status != FusionStatus.ACCEPTED) {
+            throw new GroupStartException("the group did not take a reading: " + status);
+        }
+    }
+
+    private static <T> T done(CompletableFuture<FusionAnswer<T>> answer) {
+        FusionAnswer<T> arrived = answer.join();
+        return arrived.value()
+                .orElseThrow(() -> new GroupStartException("the group refused a command with status "
+                        + arrived.reply().status() + " " + arrived.reply().text()));
+    }
+}

@@ -1,0 +1,97 @@
+package org.kingcobra.cli.fuse;
+
+import java.math.RoundingMode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.demo.SensorField;
+import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.FusionService;
+
+/**
+ * The sensors of a readings file as a cloud's sensors: the first rounds of the file are what they truly measure.
+ *
+ * @param malformed whether a line of the file was
+ */
+public record MeasuredField(Optional<SensorField> field, boolean malformed) {
+    /** No file at all. */
+    public static final MeasuredField NONE = new MeasuredField(Optional.empty(), false);
+
+    /** Reads the first rounds of a file, in millionths. */
+    public static MeasuredField read(
+            Path input, ReadingOptions options, Consumer<String> report, ProgressPrinter progress)
+            throws UsageException {
+        try (ReadingSource source = ReadingSource.open(input)) {
+            ReadingsFile file = ReadingsFile.open(source, options.wanted(), progress);
+            if (file.lacksHalfWidth()) {
+                throw new UsageException("expected --half-width for a file with values");
+            }
+            FileSurvey survey = FileSurvey.of(file, report);
+            List<RoundReadings> first = new ArrayList<>();
+            new RoundReader(file, survey, options.rules(), 0, UnitScale.MICROS).forEach(round -> {
+                if (first.size() < SensorField.ROUNDS) {
+                    first.add(round);
+                }
+            });
+            SensorField field = field(input, survey.sensors(), first);
+            report.accept("kingcobra: read as: " + file.description());
+            return new MeasuredField(Optional.of(field), survey.isMalformed());
+        }
+    }
+
+    private static SensorField field(Path input, List<String> sensors, List<RoundReadings> rounds)
+            throws UsageException {
+        expect(
+                sensors.size() >= SensorField.SENSORS_MIN && sensors.size() <= FusionService.SENSORS_PER_CHANNEL_MAX,
+                SensorField.SENSORS_MIN + " to " + FusionService.SENSORS_PER_CHANNEL_MAX + " sensors",
+                sensors.size(),
+                input);
+        expect(rounds.size() == SensorField.ROUNDS, "at least " + SensorField.ROUNDS + " rounds", rounds.size(), input);
+        List<List<Optional<Interval>>> truth = new ArrayList<>();
+        for (int sensor = 0; sensor < sensors.size(); sensor++) {
+            List<Optional<Interval>> ofSensor = new ArrayList<>();
+            for (RoundReadings round : rounds) {
+                ofSensor.add(single(round, sensor, sensors.get(sensor)));
+            }
+            truth.add(ofSensor);
+        }
+        SensorField field = SensorField.measured(
+                sensors, rounds.stream().map(RoundReadings::label).toList(), truth);
+        expect(
+                !field.constant().isEmpty(),
+                "a sensor with a reading in each of the first " + SensorField.ROUNDS + " rounds, which may lie",
+                0,
+                input);
+        return field;
+    }
+
+    /** Who lies is drawn: the file must not hold a lie already. */
+    private static Optional<Interval> single(RoundReadings round, int sensor, String id) throws UsageException {
+        List<Interval> given = round.given().get(sensor);
+        if (given.size() > 1) {
+            throw new UsageException("expected one reading of each sensor and round as the truth, got " + given.size()
+                    + " of sensor " + id + " in round " + round.label() + "; --repeated chooses one");
+        }
+        Optional<Interval> truth = given.stream().findFirst();
+        if (truth.filter(MeasuredField::isTooFar).isPresent()) {
+            throw new UsageException("expected readings within "
+                    + UnitScale.MICROS.format(SensorField.REACH_MAX, RoundingMode.FLOOR)
+                    + " of zero, which leaves room for lies; sensor " + id + " is beyond in round " + round.label());
+        }
+        return truth;
+    }
+
+    private static boolean isTooFar(Interval truth) {
+        return truth.lo() < -SensorField.REACH_MAX || truth.hi() > SensorField.REACH_MAX;
+    }
+
+    private static void expect(boolean condition, String expected, int got, Path file) throws UsageException {
+        if (!condition) {
+            throw new UsageException("expected " + expected + ", got " + got + " in " + file);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package org.kingcobra.cli.fuse;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How a column writes its numbers. A number is read exactly or not at all: one that could mean two things is none.
+ *
+ * @param decimalMark a point or a comma
+ * @param unit what follows every number, mostly nothing
+ */
+record NumberText(char decimalMark, String unit) {
+    static final NumberText PLAIN = new NumberText('.', "");
+
+    /** Of a longer one nobody knows what it means. */
+    private static final int CHARACTERS_MAX = 100;
+
+    private static final int EXPONENT_MAX = 1_000;
+
+    private static final Set<String> MISSING =
+            Set.of("", "unavailable", "unknown", "nan", "null", "none", "nil", "na", "n/a", "#n/a", "-", "--", "---");
+    private static final Pattern WITH_UNIT =
+            Pattern.compile("([+-]?[0-9.,]*[0-9][.,]?(?:[eE][+-]?[0-9]+)?)(\\s*[\\p{L}%\u2030\u00b0/][^\\s]*)?");
+
+    /** 1,234 is 1234 to one half of the world. */
+    private static final Pattern PERHAPS_GROUPED = Pattern.compile("[+-]?[0-9]{1,3}[.,][0-9]{3}");
+
+    private static final Pattern GROUPED = Pattern.compile("[+-]?[0-9]{1,3}([.,][0-9]{3})+[.,][0-9]+");
+
+    /** Whether the cell says that there is no number. */
+    static boolean isMissing(String cell) {
+        char first = cell.isEmpty() ? '-' : cell.charAt(0);
+        return (first < '0' || first > '9') && MISSING.contains(cell.toLowerCase(Locale.ROOT));
+    }
+
+    /** How most of the cells write numbers; empty if most of them write none. */
+    static Optional<NumberText> of(List<String> cells) {
+        List<String> given = cells.stream().filter(cell -> !isMissing(cell)).toList();
+        Multiset<String> units = HashMultiset.create();
+        int commas = 0;
+        for (String cell : given) {
+            Matcher number = WITH_UNIT.matcher(cell);
+            if (number.matches()) {
+                units.add(Optional.ofNullable(number.group(2)).orElse(""));
+                String digits = number.group(1);
+                commas += Integer.compare(digits.lastIndexOf(','), digits.lastIndexOf('.'));
+            }
+        }
+        if (units.isEmpty()) {
+            return Optional.empty();
+        }
+        String unit =
+                Multisets.copyHighestCountFirst(units).elementSet().iterator().next();
+        NumberText format = new NumberText(commas > 0 ? ',' : '.', unit);
+        long fitting =
+                given.stream().filter(cell -> format.parse(cell).isPresent()).count();
+        return 2 * fitting > given.size() ? Optional.of(format) : Optional.empty();
+    }
+
+    Optional<BigDecimal> parse(String cell) {
+        if (!cell.endsWith(unit) || cell.length() > CHARACTERS_MAX) {
+            return Optional.empty();
+        }
+        String text = cell.substring(0, cell.length() - unit.length());
+        try {
+            BigDecimal number = new BigDecimal(decimalMark == '.' && text.indexOf(',') < 0 ? text : withPoint(text));
+            return Math.abs(number.scale()) <= EXPONENT_MAX ? Optional.of(number) : Optional.empty();
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The number with a decimal point and no groups; nothing where it may be one of two. */
+    private String withPoint(String text) {
+        char mark = text.lastIndexOf(',') > text.lastIndexOf('.') ? ',' : '.';
+        char groupMark = mark == '.' ? ',' : '.';
+        boolean isClear = text.indexOf(groupMark) >= 0
+                ? GROUPED.matcher(text).matches() && text.indexOf(mark) == text.lastIndexOf(mark)
+                : mark == decimalMark || !PERHAPS_GROUPED.matcher(text).matches();
+        return isClear ? text.replace(String.valueOf(groupMark), "").replace(mark, '.') : "";
+    }
+
+    /** What is special about it, for people; mostly nothing. */
+    String description() {
+        return (decimalMark == ',' ? ", decimal comma" : "") + (unit.isEmpty() ? "" : ", unit " + unit.strip());
+    }
+}

@@ -1,0 +1,161 @@
+package org.kingcobra.cli.fuse;
+
+import com.google.common.base.Splitter;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.fuse.RoundBuffer.Repeated;
+import picocli.CommandLine.Option;
+
+/** How a file of readings is to be understood; the same for every subcommand that reads one. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+public final class ReadingOptions {
+    private static final Splitter NAME_AND_VALUE = Splitter.on('=').limit(2);
+    private static final Pattern SPAN = Pattern.compile("([1-9][0-9]{0,4})(ms|s|m|h|d)");
+    private static final long SPAN_NANOS_MAX = TimeUnit.DAYS.toNanos(366);
+
+    /** Lengths of intervals that are proposed. */
+    static final List<String> USUAL_SPANS =
+            List.of("1s", "5s", "10s", "30s", "1m", "5m", "10m", "15m", "30m", "1h", "3h", "6h", "12h", "1d");
+
+    @Option(
+            names = "--half-width",
+            paramLabel = "W",
+            description =
+                    "a value stands for the interval from value-W to value+W: how far an honest sensor may be off")
+    private @Nullable String halfWidth;
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            description =
+                    "a round is an interval of time, such as 30s, 5m, 1h: for sensors that report at times of their own;"
+                            + " the last reading in it counts")
+    private @Nullable String every;
+
+    @Option(
+            names = "--hold",
+            paramLabel = "TIME",
+            description = "with --every: a reading counts so long after it if its sensor says nothing;"
+                    + " for files that hold only changes")
+    private @Nullable String hold;
+
+    @Option(
+            names = "--repeated",
+            paramLabel = "WHICH",
+            description = "which reading counts where a sensor has several in one round: ${COMPLETION-CANDIDATES};"
+                    + " ACCUSE takes different ones for a lie")
+    private @Nullable Repeated repeated;
+
+    @Option(
+            names = "--round-column",
+            paramLabel = "NAME",
+            description = "the round or time of a reading; twice if date and time stand apart")
+    private List<String> roundColumns = List.of();
+
+    @Option(names = "--sensor-column", paramLabel = "NAME", description = "the sensor's id")
+    private @Nullable String sensorColumn;
+
+    @Option(
+            names = "--value-column",
+            paramLabel = "NAME",
+            description = "the value; again for another column if each sensor has its own")
+    private List<String> valueColumns = List.of();
+
+    @Option(
+            names = "--where",
+            paramLabel = "NAME=VALUE",
+            description =
+                    "only rows whose column NAME holds VALUE, in which * stands for any text; again for another column")
+    private List<String> where = List.of();
+
+    ReadingsFile.Wanted wanted() throws UsageException {
+        return new ReadingsFile.Wanted(
+                new ColumnGuess.Wanted(roundColumns, Optional.ofNullable(sensorColumn), valueColumns, conditions()),
+                halfWidth());
+    }
+
+    /** Whether none of them is given. */
+    public boolean areDefault() {
+        return halfWidth == null
+                && every == null
+                && hold == null
+                && repeated == null
+                && roundColumns.isEmpty()
+                && sensorColumn == null
+                && valueColumns.isEmpty()
+                && where.isEmpty();
+    }
+
+    private Optional<BigDecimal> halfWidth() throws UsageException {
+        if (halfWidth == null) {
+            return Optional.empty();
+        }
+        Optional<BigDecimal> width = NumberText.PLAIN.parse(halfWidth).filter(number -> number.signum() >= 0);
+        if (width.isEmpty()) {
+            throw new UsageException("expected --half-width as a number from 0 on, got " + SafeText.of(halfWidth));
+        }
+        return width;
+    }
+
+    RoundReader.Rules rules() throws UsageException {
+        if (hold != null && every == null) {
+            throw new UsageException("expected --every beside --hold");
+        }
+        if (every != null && repeated == Repeated.ACCUSE) {
+            throw new UsageException(
+                    "expected --repeated FIRST, LAST or MEAN beside --every: an interval has several readings");
+        }
+        return new RoundReader.Rules(
+                every == null ? 0 : nanos("--every", every),
+                hold == null ? 0 : nanos("--hold", hold),
+                Optional.ofNullable(repeated));
+    }
+
+    private static long nanos(String option, String text) throws UsageException {
+        return spanNanos(text)
+                .orElseThrow(() -> new UsageException(
+                        "expected " + option + " as a time such as 30s, 5m, 1h or 1d, got " + SafeText.of(text)));
+    }
+
+    static Optional<Long> spanNanos(String text) {
+        Matcher span = SPAN.matcher(text);
+        return Optional.of(span)
+                .filter(Matcher::matches)
+                .map(found -> unit(found.group(2)).toNanos(Long.parseLong(found.group(1))))
+                .filter(nanos -> nanos <= SPAN_NANOS_MAX);
+    }
+
+    private static TimeUnit unit(String symbol) {
+        return switch (symbol) {
+            case "ms" -> TimeUnit.MILLISECONDS;
+            case "s" -> TimeUnit.SECONDS;
+            case "m" -> TimeUnit.MINUTES;
+            case "h" -> TimeUnit.HOURS;
+            default -> TimeUnit.DAYS;
+        };
+    }
+
+    private Map<String, String> conditions() throws UsageException {
+        Map<String, String> conditions = new LinkedHashMap<>();
+        for (String condition : where) {
+            List<String> parts = NAME_AND_VALUE.splitToList(condition);
+            if (parts.size() < 2) {
+                throw new UsageException("expected --where NAME=VALUE, got " + SafeText.of(condition));
+            }
+            if (conditions.put(parts.get(0), parts.get(1)) != null) {
+                throw new UsageException("expected --where once for each column, got column "
+                        + SafeText.of(parts.get(0)) + " twice: a row holds one value there");
+            }
+        }
+        return conditions;
+    }
+}

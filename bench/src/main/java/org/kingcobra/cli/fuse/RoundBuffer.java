@@ -1,0 +1,145 @@
+package org.kingcobra.cli.fuse;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.fusion.Interval;
+
+/** Collects the readings of one round after the other, in memory that grows with the sensors alone. */
+final class RoundBuffer {
+    /** Which reading counts where a sensor has several in one round. */
+    enum Repeated {
+        FIRST,
+        LAST,
+        MEAN,
+        /** None: different ones are equivocation. */
+        ACCUSE
+    }
+
+    private final int sensors;
+    private final Optional<Repeated> repeated;
+    private final long holdNanos;
+    private final Map<Integer, Given> given = new HashMap<>();
+
+    /** The last reading of each sensor that has not said since that it measures nothing. */
+    private final Map<Integer, Given> held = new HashMap<>();
+
+    /** @param holdNanos how long a reading counts for a sensor that says nothing; 0 for its own round only */
+    RoundBuffer(int sensors, Optional<Repeated> repeated, long holdNanos) {
+        this.sensors = sensors;
+        this.repeated = repeated;
+        this.holdNanos = holdNanos;
+    }
+
+    /** What one sensor gave. */
+    private static final class Given {
+        private final List<Interval> different = new ArrayList<>(1);
+        private Interval first;
+        private long firstNanos;
+        private Interval last;
+        private long lastNanos;
+        private BigInteger loSum = BigInteger.ZERO;
+        private BigInteger hiSum = BigInteger.ZERO;
+        private long count;
+
+        /** Whether there are two readings of one moment. */
+        private boolean isTwice;
+
+        Given(Interval reading, long nanos) {
+            first = reading;
+            firstNanos = nanos;
+            last = reading;
+            lastNanos = nanos;
+        }
+
+        void add(Interval reading, long nanos) {
+            // two prove that there is more than one
+            if (different.size() < 2 && !different.contains(reading)) {
+                different.add(reading);
+            }
+            isTwice |= nanos == lastNanos && !reading.equals(last);
+            if (nanos < firstNanos) {
+                first = reading;
+                firstNanos = nanos;
+            }
+            if (nanos >= lastNanos) {
+                last = reading;
+                lastNanos = nanos;
+            }
+        }
+
+        void addToMean(Interval reading) {
+            loSum = loSum.add(BigInteger.valueOf(reading.lo()));
+            hiSum = hiSum.add(BigInteger.valueOf(reading.hi()));
+            count++;
+        }
+
+        Interval mean() {
+            return new Interval(mean(loSum, RoundingMode.FLOOR), mean(hiSum, RoundingMode.CEILING));
+        }
+
+        private long mean(BigInteger sum, RoundingMode rounding) {
+            return new BigDecimal(sum)
+                    .divide(BigDecimal.valueOf(count), 0, rounding)
+                    .longValueExact();
+        }
+    }
+
+    void add(int sensor, Interval reading, long nanos) {
+        Given ofSensor = given.computeIfAbsent(sensor, unused -> new Given(reading, nanos));
+        ofSensor.add(reading, nanos);
+        if (repeated.equals(Optional.of(Repeated.MEAN))) {
+            ofSensor.addToMean(reading);
+        }
+        if (holdNanos > 0) {
+            held.put(sensor, ofSensor);
+        }
+    }
+
+    /** The sensor says that it measures nothing. */
+    void addMissing(int sensor) {
+        held.remove(sensor);
+    }
+
+    /** Whether a sensor has two different readings of one moment, which means that the moment came twice. */
+    boolean isMomentTwice() {
+        return given.values().stream().anyMatch(ofSensor -> ofSensor.isTwice);
+    }
+
+    /**
+     * Ends the round and starts the next.
+     *
+     * @param startNanos when the round began
+     * @param isNumbered whether the label can mean one round only, so that two readings contradict each other
+     */
+    RoundReadings close(String label, long startNanos, boolean isNumbered) {
+        List<List<Interval>> all = new ArrayList<>(sensors);
+        boolean isClear = true;
+        for (int sensor = 0; sensor < sensors; sensor++) {
+            List<Interval> counting = counting(sensor, startNanos);
+            isClear &= counting.size() < 2;
+            all.add(counting);
+        }
+        given.clear();
+        return new RoundReadings(label, all, isClear || isNumbered || repeated.isPresent());
+    }
+
+    private List<Interval> counting(int sensor, long startNanos) {
+        Given ofSensor = given.get(sensor);
+        if (ofSensor == null) {
+            Given before = held.get(sensor);
+            return before != null && startNanos - before.lastNanos <= holdNanos ? List.of(before.last) : List.of();
+        }
+        return switch (repeated.orElse(Repeated.ACCUSE)) {
+            case FIRST -> List.of(ofSensor.first);
+            case LAST -> List.of(ofSensor.last);
+            case MEAN -> List.of(ofSensor.mean());
+            case ACCUSE -> ofSensor.different;
+        };
+    }
+}

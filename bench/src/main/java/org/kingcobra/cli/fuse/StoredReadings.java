@@ -1,0 +1,188 @@
+package org.kingcobra.cli.fuse;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.fuse.ReadingsFile.Label;
+import org.kingcobra.fusion.Interval;
+
+/** The readings of a file whose rounds are mixed, in columns, which take a fifth of the memory of objects. */
+final class StoredReadings {
+    /** Of one reading, its place in the order included. */
+    private static final int READING_BYTES = 40;
+
+    private static final int LABEL_BYTES = 200;
+    private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final long bytesMax;
+    private final int[] roundOf;
+
+    /** The sensor, or its complement where the sensor has been in a later round since. */
+    private final int[] sensorOf;
+
+    private final long[] lows;
+    private final long[] highs;
+    private final long[] nanos;
+    private final List<Label> rounds = new ArrayList<>();
+    private final Map<Object, Integer> roundByKey = new HashMap<>();
+    private final int[] lastRound;
+    private final int[] newestRound;
+    private int size;
+
+    /** Takes what {@link StoredReadings} has, reading by reading. */
+    interface Sink {
+        /** One reading; empty where the sensor measured nothing. */
+        void reading(Label round, int sensor, Optional<Interval> reading, long nanos) throws UsageException;
+    }
+
+    /** Expects that {@code readings} of them fit into {@code bytesMax}. */
+    StoredReadings(int readings, int sensors, long bytesMax) {
+        this.bytesMax = bytesMax;
+        roundOf = new int[readings];
+        sensorOf = new int[readings];
+        lows = new long[readings];
+        highs = new long[readings];
+        nanos = new long[readings];
+        lastRound = new int[sensors];
+        newestRound = new int[sensors];
+        Arrays.fill(lastRound, -1);
+        Arrays.fill(newestRound, -1);
+    }
+
+    static boolean fit(long readings, long bytesMax) {
+        return readings <= Integer.MAX_VALUE - 8 && readings * READING_BYTES <= bytesMax;
+    }
+
+    /** Keeps one more; false if there is no room for it. */
+    boolean add(Label label, int sensor, Optional<Interval> reading, long atNanos) {
+        int round = roundByKey.computeIfAbsent(label.key(), unused -> rounds.size());
+        if (round == rounds.size()) {
+            rounds.add(label);
+        }
+        if (size == roundOf.length || (long) size * READING_BYTES + (long) rounds.size() * LABEL_BYTES > bytesMax) {
+            return false;
+        }
+        boolean isBack = lastRound[sensor] != round && round <= newestRound[sensor];
+        lastRound[sensor] = round;
+        newestRound[sensor] = Math.max(newestRound[sensor], round);
+        roundOf[size] = round;
+        sensorOf[size] = isBack ? ~sensor : sensor;
+        lows[size] = reading.map(Interval::lo).orElse(1L);
+        highs[size] = reading.map(Interval::hi).orElse(0L);
+        nanos[size] = atNanos;
+        size++;
+        return true;
+    }
+
+    private int sensor(int at) {
+        return sensorOf[at] < 0 ? ~sensorOf[at] : sensorOf[at];
+    }
+
+    private Optional<Interval> reading(int at) {
+        return lows[at] > highs[at] ? Optional.empty() : Optional.of(new Interval(lows[at], highs[at]));
+    }
+
+    /** Passes on all: rounds in order of time where labels are times, else of first appearance; within a round as they came. */
+    void forEach(Sink sink) throws UsageException {
+        for (long place : order()) {
+            int at = (int) place;
+            sink.reading(rounds.get(roundOf[at]), sensor(at), reading(at), nanos[at]);
+        }
+    }
+
+    /** Places ascending by the rank of their round, which is in the upper half. */
+    private long[] order() {
+        int[] byTime = IntStream.range(0, rounds.size())
+                .boxed()
+                .sorted(Comparator.comparingLong(
+                        round -> rounds.get(round).nanos().orElse(0)))
+                .mapToInt(round -> round)
+                .toArray();
+        long[] rank = new long[byTime.length];
+        for (int i = 0; i < byTime.length; i++) {
+            rank[byTime[i]] = i;
+        }
+        long[] order = new long[size];
+        for (int at = 0; at < size; at++) {
+            order[at] = rank[roundOf[at]] << Integer.SIZE | at;
+        }
+        Arrays.sort(order);
+        return order;
+    }
+
+    /**
+     * Whether something speaks against the numbers of the rounds: more than tau sensors have two readings for one of them, or
+     * one sensor does so for several after it had gone on, as it does when it starts to count again.
+     */
+    boolean areNumbersDoubtful(int tau) {
+        Map<Integer, Integer> firstOfRound = new HashMap<>();
+        Map<Integer, Integer> repeatedLate = new HashMap<>();
+        Set<Integer> repeating = new HashSet<>();
+        boolean startsAgain = false;
+        int round = -1;
+        for (long place : order()) {
+            int at = (int) place;
+            if (roundOf[at] != round) {
+                round = roundOf[at];
+                firstOfRound.clear();
+            }
+            if (lows[at] > highs[at]) {
+                continue;
+            }
+            Integer first = firstOfRound.putIfAbsent(sensor(at), at);
+            if (first != null && (lows[first] != lows[at] || highs[first] != highs[at])) {
+                repeating.add(sensor(at));
+                Integer other = sensorOf[at] < 0 ? repeatedLate.put(sensor(at), round) : null;
+                startsAgain |= other != null && other != round;
+            }
+        }
+        return startsAgain || repeating.size() > tau;
+    }
+
+    /**
+     * The hours in which clocks were put back: the time of a sensor goes back by a minute to an hour there, against the direction
+     * in which the file goes.
+     */
+    RangeSet<Long> hoursTwice() {
+        RangeSet<Long> twice = TreeRangeSet.create();
+        long[] before = new long[lastRound.length];
+        boolean[] isKnown = new boolean[lastRound.length];
+        boolean isBackwards = isBackwards();
+        for (int i = 0; i < size; i++) {
+            int at = isBackwards ? size - 1 - i : i;
+            int sensor = sensor(at);
+            long back = before[sensor] - nanos[at];
+            if (isKnown[sensor] && back >= MINUTE_NANOS && back <= HOUR_NANOS) {
+                long start = Math.floorDiv(nanos[at], HOUR_NANOS) * HOUR_NANOS;
+                twice.add(Range.closedOpen(start, Math.floorDiv(before[sensor], HOUR_NANOS) * HOUR_NANOS + HOUR_NANOS));
+            }
+            before[sensor] = nanos[at];
+            isKnown[sensor] = true;
+        }
+        return twice;
+    }
+
+    /** Whether the newest readings come first. */
+    private boolean isBackwards() {
+        long[] before = new long[lastRound.length];
+        long rises = 0;
+        for (int at = 0; at < size; at++) {
+            rises += Long.signum(nanos[at] - before[sensor(at)]);
+            before[sensor(at)] = nanos[at];
+        }
+        return rises < 0;
+    }
+}

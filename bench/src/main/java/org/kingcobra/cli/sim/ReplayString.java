@@ -1,0 +1,34 @@
+package org.kingcobra.cli.sim;
+
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.workload.Workload;
+import org.kingcobra.sim.workload.Workloads;
+
+/** A replay string as a user typed it. */
+final class ReplayString {
+    private ReplayString() {}
+
+    static Scenario parse(String text) throws UsageException {
+        Scenario scenario = scenario(text);
+        if (!Workloads.isKnown(scenario.workload())) {
+            throw new UsageException(SafeText.of(text) + " belongs to a test, as its workload is none of "
+                    + Workloads.names() + ": replay it there, with @SimTest(replay = \"...\")");
+        }
+        return scenario;
+    }
+
+    private static Scenario scenario(String text) throws UsageException {
+        try {
+            return Scenario.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(
+                    SafeText.of(text) + " is no replay string: " + SafeText.line(String.valueOf(e.getMessage())));
+        }
+    }
+
+    static Workload workload(Scenario scenario) {
+        return Workloads.named(scenario.workload());
+    }
+}

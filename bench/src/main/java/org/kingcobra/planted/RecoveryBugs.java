@@ -1,0 +1,118 @@
+package org.kingcobra.planted;
+
+import static org.kingcobra.planted.PlantedBug.bug;
+
+import java.util.List;
+
+/** Slips in what a replica remembers, and in how it gets what it has missed. */
+final class RecoveryBugs {
+    private static final String ORDER = "org.kingcobra.bft.internal.order.";
+    private static final String TRANSFER = "org.kingcobra.bft.internal.transfer.";
+
+    private RecoveryBugs() {}
+
+    static List<PlantedBug> memory() {
+        return List.of(
+                bug(
+                        "write-forgotten-at-restart",
+                        "after a restart a replica does not know what it wrote",
+                        new Edit(ORDER + "RecalledVotes", "instance.recallWrite(entry.write());", "")),
+                bug(
+                        "lock-forgotten-at-restart",
+                        "after a restart a replica does not know what it accepted",
+                        new Edit(
+                                ORDER + "RecalledVotes",
+                                ".ifPresent(instance -> instance.recallAccept(entry.accept(), entry.lock()));",
+                                ".isPresent();")),
+                bug(
+                        "stop-forgotten-at-restart",
+                        "after a restart a replica votes in a regency that it had stopped",
+                        new Edit(
+                                ORDER + "PastVotes",
+                                "stops.merge(entry.stop().slot().membership(), entry.stop(), PastVotes::later);",
+                                "")),
+                bug(
+                        "leads-again-after-restart",
+                        "after a restart a leader proposes in the regency in which it had proposed before",
+                        new Edit(
+                                ORDER + "PastVotes", "return lastLed != null && lastLed >= regency;", "return false;")),
+                bug(
+                        "votes-without-memory",
+                        "a replica that has lost its disk votes at once",
+                        new Edit(ORDER + "OrderState", "return seats.holds(me, life);", "return true;")),
+                bug(
+                        "what-a-kill-has-left-passes-for-synced",
+                        "a replica whose process was killed repeats votes that are not on its disk yet",
+                        new Edit(
+                                "org.kingcobra.bft.internal.log.WriteBarrier",
+                                "return ready.isPresent() && log.synced() >= Math.max(ready.getAsLong(), effect.needs());",
+                                "return log.synced() >= effect.needs();")),
+                bug(
+                        "torn-tail-passes-for-damage",
+                        "half a record at the end of its log makes a replica forget all its votes",
+                        new Edit(
+                                "org.kingcobra.bft.internal.log.Recovery",
+                                "if (chain.position() < marked) {",
+                                "if (chain.position() < marked || isTorn) {")),
+                bug(
+                        "log-never-deleted",
+                        "files of the log that are not needed any more stay on the disk",
+                        new Edit(
+                                "org.kingcobra.bft.internal.log.ReplicaLog",
+                                "deletions.add(new Deletion(writes, file));",
+                                "")));
+    }
+
+    static List<PlantedBug> catchingUp() {
+        return List.of(
+                bug(
+                        "state-without-room-forgotten",
+                        "a replica goes on from a state of others for which its disk has no room",
+                        new Edit(
+                                "org.kingcobra.bft.internal.log.WriteBarrier",
+                                "unwritten.add(() -> write(state));",
+                                "unwritten.add(() -> write(state) || true);")),
+                bug(
+                        "decision-of-a-peer-believed",
+                        "a decision that a peer sends is taken without its certificate being checked",
+                        new Edit(
+                                ORDER + "DecidedHandler",
+                                "state.verifies(certificate, SignedKind.ACCEPT)",
+                                "certificate.kind() == SignedKind.ACCEPT")),
+                bug(
+                        "checkpoint-of-one-donor",
+                        "a checkpoint that one donor names needs no quorum's signatures",
+                        new Edit(
+                                TRANSFER + "StateTransfer",
+                                " && message.certificate().stream().allMatch(StateTransfer.this::isValid)",
+                                "")),
+                bug(
+                        "manifest-not-verified",
+                        "a donor's list of chunks is taken as it is",
+                        new Edit(
+                                TRANSFER + "Download",
+                                "if (answer.manifest().digest().equals(target.digest())) {",
+                                "if (answer.sequence() == target.sequence()) {")),
+                bug(
+                        "chunk-not-verified",
+                        "a chunk of a state is taken as its donor gives it",
+                        new Edit(
+                                TRANSFER + "Download",
+                                "if (Digest.of(answer.bytes()).equals(expected)) {",
+                                "if (!answer.bytes().isEmpty()) {")),
+                bug(
+                        "membership-begins-at-once",
+                        "a membership decides from the next sequence on, for which others may have voted already",
+                        new Edit(
+                                "org.kingcobra.bft.internal.execution.Memberships",
+                                "Math.addExact(sequence, rules.window())",
+                                "Math.addExact(sequence, 1)")),
+                bug(
+                        "membership-begins-one-early",
+                        "a membership decides one sequence before everybody can know of it",
+                        new Edit(
+                                "org.kingcobra.bft.internal.execution.Memberships",
+                                "Math.addExact(sequence, rules.window())",
+                                "Math.addExact(sequence, Math.max(1, rules.window() - 1))")));
+    }
+}

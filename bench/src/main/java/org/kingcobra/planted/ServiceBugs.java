@@ -1,0 +1,168 @@
+package org.kingcobra.planted;
+
+import static org.kingcobra.planted.PlantedBug.bug;
+
+import java.util.List;
+
+/** Slips in the replica's host and in the services on it. */
+final class ServiceBugs {
+    private static final String HOST = "org.kingcobra.bft.internal.execution.";
+    private static final String REQUEST = "org.kingcobra.request.";
+
+    private ServiceBugs() {}
+
+    static List<PlantedBug> host() {
+        return List.of(
+                bug(
+                        "forged-command-executed",
+                        "an envelope's signature need only be there",
+                        in(
+                                "EnvelopeCheck",
+                                "return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());",
+                                "return !form.signed().getSignature().isEmpty();")),
+                bug(
+                        "false-answers-forgiven",
+                        "a client does not look for answers that contradict the one that it believes",
+                        new Edit(
+                                "org.kingcobra.bft.internal.client.ReplyCollector",
+                                "return accepted().map(contradictions::find).orElse(List.of());",
+                                "return List.of();")),
+                bug(
+                        "command-executed-again",
+                        "that an operation was executed is not remembered",
+                        in("EnvelopeExecution", "run.ifPresent(window::remember);", "")),
+                bug(
+                        "floor-not-kept",
+                        "a client's lower floor takes the place of a higher one",
+                        in("ClientWindow", "if (newFloor > floor) {", "if (newFloor != floor) {")),
+                bug(
+                        "order-of-arrival-in-state",
+                        "a state's digest follows the order in which entries came",
+                        new Edit("org.kingcobra.bft.state.EntryPages", "Collections.sort(items);", "")),
+                bug(
+                        "snapshot-forgets-a-count",
+                        "a restored replica counts envelopes from zero",
+                        in("ClientWindows", "opened = Math.max(opened, restored.lastActive());", "")),
+                bug(
+                        "forgotten-client-acts-again",
+                        "what a client did that lost its place to others can be done once more",
+                        in("ClientWindows", "anybody.raiseFloor(silent.firstFree());", "")),
+                bug(
+                        "validity-of-now",
+                        "a batch is judged by the state of now, not by that of a window before it",
+                        in(
+                                "HostValidation",
+                                "&& !host.get().wasSpentFor(sequence, valid))",
+                                "&& !host.get().isSpent(valid))")),
+                bug(
+                        "time-of-one-clock",
+                        "agreed time is what the clock shows that is furthest ahead",
+                        new Edit(
+                                "org.kingcobra.bft.internal.execution.AgreedTime",
+                                "descending.get(new GroupSize(readings.size()).f())",
+                                "descending.get(0)")));
+    }
+
+    static List<PlantedBug> services() {
+        return List.of(
+                bug(
+                        "live-coin-reaped",
+                        "the reaper takes a place in its list for a serial number",
+                        new Edit("org.kingcobra.mac.Reaper", "int coin = retired.get(i);", "int coin = i + 1;"),
+                        new Edit(
+                                "org.kingcobra.mac.ledger.Coins",
+                                "isRetired(serial) && !isReaped(serial)",
+                                "!isReaped(serial)")),
+                bug(
+                        "coin-moves-without-its-owner",
+                        "whoever names a coin's newest hop may give it away",
+                        new Edit(
+                                "org.kingcobra.mac.TransferRule",
+                                "if (state.coins.holder(coin) != signer) {",
+                                "if (signer == 0) {")),
+                bug(
+                        "vote-counted-twice",
+                        "the lot may fall on an arbiter again, whose vote then counts for two seats",
+                        new Edit(
+                                "org.kingcobra.arbiter.Lottery",
+                                "Collections.swap(pool, seat, seat + (int) (number % left));",
+                                "pool.set(seat, pool.get(seat + (int) (number % left)));")),
+                bug(
+                        "one-sensor-too-few-agrees",
+                        "a point is fused that a lie and no honest reading may cover",
+                        new Edit(
+                                "org.kingcobra.fusion.FusionParameters",
+                                "return sensors - tau;",
+                                "return sensors - tau - 1;")),
+                bug(
+                        "reading-beyond-the-others-is-broken",
+                        "a reading that reaches beyond what the others agree on passes for one that meets none of them",
+                        new Edit(
+                                "org.kingcobra.fusion.service.Observing",
+                                "boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());",
+                                "boolean isBroken = !others.contains(reading);")));
+    }
+
+    /** In what services do over time, and what they owe to whom. */
+    static List<PlantedBug> deadlines() {
+        return List.of(
+                bug(
+                        "ended-escrow-stays-on-the-agenda",
+                        "an escrow that was released or refunded is due all the same",
+                        new Edit(
+                                "org.kingcobra.mac.Escrows",
+                                "deadlines.remove(new Due(escrow.deadlineMicros(), id));",
+                                "")),
+                bug(
+                        "escrow-ends-one-reading-late",
+                        "an escrow is refunded after its deadline, not at it",
+                        new Edit(
+                                "org.kingcobra.mac.Escrows",
+                                "due.deadlineMicros <= nowMicros",
+                                "due.deadlineMicros < nowMicros")),
+                bug(
+                        "escrow-goes-to-its-payee-at-the-deadline",
+                        "coins that nobody has released go to the payee",
+                        new Edit(
+                                "org.kingcobra.mac.EscrowDesk",
+                                "long value = escrows.refund(id, escrow);",
+                                "long value = atDeadline ? escrows.release(id, escrow, new Stamp(0, 0))"
+                                        + " : escrows.refund(id, escrow);")),
+                bug(
+                        "queue-place-not-given-back",
+                        "an item that was acknowledged still takes a place in its queue",
+                        new Edit(
+                                REQUEST + "Queues",
+                                "queues.put(name, queue.get().oneLess(lease.get().item().body()));",
+                                "")),
+                bug(
+                        "claimed-item-lost",
+                        "an item that was claimed and not acknowledged does not come back",
+                        new Edit(REQUEST + "Queues", "ready.put(lapsed.get(), lease.item());", "")),
+                bug(
+                        "stage-never-ends",
+                        "a panel that keeps silent is waited for again and again",
+                        new Edit(
+                                "org.kingcobra.arbiter.Proceedings",
+                                "case OPENING_VOTES -> judge(open, turn);",
+                                "case OPENING_VOTES -> enter(open, Stage.OPENING_VOTES, turn);")),
+                bug(
+                        "readings-of-another-epoch",
+                        "a reading counts whatever the rules under which it was signed",
+                        new Edit(
+                                "org.kingcobra.fusion.service.Submitting",
+                                "if (!submission.getRules().equals(channel.digest().bytes())) {",
+                                "if (submission.getRules().isEmpty()) {")),
+                bug(
+                        "price-not-kept-until-the-deadline",
+                        "the price of a request goes back to its buyer when time next advances",
+                        new Edit(
+                                REQUEST + "Payments",
+                                "ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros());",
+                                "ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, call.nowMicros());")));
+    }
+
+    private static Edit in(String type, String shipped, String planted) {
+        return new Edit(HOST + type, shipped, planted);
+    }
+}

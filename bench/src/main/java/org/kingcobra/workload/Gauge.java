@@ -1,0 +1,108 @@
+package org.kingcobra.workload;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.FusionCommands;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Size;
+
+/**
+ * A sensor that signs what it reads, round after round, or whatever it likes; now and then it asks what has come of it. The first
+ * owns the channel, and closes rounds that others have not reported for yet.
+ */
+final class Gauge extends ServiceUser {
+    private static final int OWNER = 0;
+    private static final int ONE_IN_ASKS = 8;
+    /** By so much a lie is off at most: some overlap what others read, and some do not. */
+    private static final int LIE_MAX = 2 * Measurand.WIDTH_MAX;
+
+    private final FusionConfig config;
+    private final boolean lies;
+    private boolean isOpen;
+    private boolean waits;
+    private long round = 1;
+
+    Gauge(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean lies) {
+        super(me, all, size, random);
+        this.config = config;
+        this.lies = lies;
+    }
+
+    @Override
+    public List<RequestedOperation> next() {
+        List<RequestedOperation> envelope = new ArrayList<>();
+        if (waits || isDone()) {
+            return envelope;
+        }
+        if (me == OWNER && hasNotBegun()) {
+            ask(envelope, FusionCommands.create(config.channel(), config.rules()));
+            isOpen = true;
+        }
+        if (!isOpen) {
+            waits = true;
+            ask(envelope, FusionService.TAG, FusionCommands.getChannel(config.channel()), reply -> {
+                waits = false;
+                isOpen = reply.isDone();
+            });
+            return envelope;
+        }
+        int count = 1 + random.below(size.together());
+        while (envelope.size() < count && !isDone()) {
+            ask(envelope, random.below(ONE_IN_ASKS) == 0 ? inquiry() : FusionCommands.submit(config, readings()));
+        }
+        return envelope;
+    }
+
+    private void ask(List<RequestedOperation> envelope, ByteString command) {
+        ask(envelope, FusionService.TAG, command, Reader.NONE);
+    }
+
+    private ByteString inquiry() {
+        long earlier = 1L + random.below((int) round);
+        if (me == OWNER && random.below(2) == 0) {
+            return FusionCommands.close(config.channel(), List.of(earlier));
+        }
+        return random.below(2) == 0
+                ? FusionCommands.getRounds(config.channel(), List.of(earlier), true)
+                : FusionCommands.getEvidence(config.channel(), random.pick(all));
+    }
+
+    /** Of the next round or two. */
+    private List<Reading> readings() {
+        List<Reading> readings = new ArrayList<>();
+        for (int rounds = 1 + random.below(2); rounds > 0; rounds--) {
+            Interval read = Measurand.read(me, round);
+            readings.add(new Reading(round, read.lo(), read.hi()));
+            if (lies) {
+                lie(readings);
+            }
+            round++;
+        }
+        return readings;
+    }
+
+    /** Instead of the last reading, or besides. */
+    private void lie(List<Reading> readings) {
+        Reading honest = readings.get(readings.size() - 1);
+        long off = random.below(2 * LIE_MAX) - (long) LIE_MAX;
+        Reading moved = new Reading(round, honest.lo() + off, honest.hi() + off);
+        switch (random.below(8)) {
+            case 0 -> {} // the truth, for once
+            case 1 -> readings.add(moved);
+            case 2 -> replaceLast(readings, new Reading(round, honest.lo(), honest.lo() + Measurand.WIDTH_MAX + 1));
+            case 3 -> replaceLast(readings, new Reading(round, honest.hi() + 1, honest.lo()));
+            default -> replaceLast(readings, moved);
+        }
+    }
+
+    private static void replaceLast(List<Reading> readings, Reading other) {
+        readings.set(readings.size() - 1, other);
+    }
+}

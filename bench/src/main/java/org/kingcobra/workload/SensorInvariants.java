@@ -1,0 +1,96 @@
+package org.kingcobra.workload;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.internal.execution.Execution.Answer;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.fusion.FusionResult.Fused;
+import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.Sensor;
+import org.kingcobra.fusion.service.SensorRecord.Counts;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/**
+ * I12: what is fused lies within what honest sensors have read (FUSION 4, hull), and the truth within it where no sensor was missing
+ * (containment). And I10: nothing convicts an honest one.
+ */
+final class SensorInvariants implements Check {
+    private final FusionConfig config;
+    private final int honest;
+    private final Violations findings;
+    private long checked;
+
+    /** @param honest so many sensors, from the first on */
+    SensorInvariants(FusionConfig config, int honest, Violations findings) {
+        this.config = config;
+        this.honest = honest;
+        this.findings = findings;
+    }
+
+    @Override
+    public void executed(Executed event) {
+        if (event.sequence() <= checked) {
+            return; // by another replica, which came to the same
+        }
+        checked = event.sequence();
+        String topic = FusionService.topic(config.channel());
+        event.execution().leaves().stream()
+                .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
+                .map(SensorInvariants::closed)
+                .forEach(round -> judge(event, round));
+        accuracy(event);
+    }
+
+    private static ClosedRound closed(Answer told) {
+        try {
+            return ClosedRound.decode(Leaf.parseFrom(told.leaf()).getEvent().getPayload())
+                    .orElseThrow();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("expected an event, as the host has written it", e);
+        }
+    }
+
+    private void judge(Executed event, ClosedRound round) {
+        if (!(round.result() instanceof Fused fused)) {
+            return; // too little was heard to say anything
+        }
+        Interval hull = hull(round.round());
+        if (!hull.contains(fused.bounds())) {
+            add("I12", event, round + " lies beyond " + hull + ", what honest sensors have read");
+        }
+        boolean isComplete = fused.present() == config.rules().sensors().size();
+        long truth = Measurand.truth(round.round());
+        if (isComplete && !fused.bounds().contains(truth)) {
+            add("I12", event, round + " leaves out the truth, " + truth);
+        }
+    }
+
+    private Interval hull(long round) {
+        List<Interval> read = IntStream.range(0, honest)
+                .mapToObj(sensor -> Measurand.read(sensor, round))
+                .toList();
+        return new Interval(
+                read.stream().mapToLong(Interval::lo).min().orElseThrow(),
+                read.stream().mapToLong(Interval::hi).max().orElseThrow());
+    }
+
+    private void accuracy(Executed event) {
+        FusionService service = event.host().service(FusionService.class);
+        for (Sensor sensor : config.rules().sensors().subList(0, honest)) {
+            Counts counts = service.record(config.channel(), sensor.id()).counts();
+            if (counts.equivocations() + counts.convictions() > 0) {
+                add("I10", event, sensor.name() + " is convicted, and was honest: " + counts);
+            }
+        }
+    }
+
+    private void add(String invariant, Executed event, String what) {
+        findings.add(new Violation(invariant, event.atMicros(), event.seat(), event.sequence(), what));
+    }
+}

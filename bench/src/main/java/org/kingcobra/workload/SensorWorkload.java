@@ -1,0 +1,111 @@
+package org.kingcobra.workload;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.ReadingLimits;
+import org.kingcobra.fusion.service.Sensor;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+
+/** Sensors of one quantity. As many of them lie as the channel tolerates: the last ones, in whatever way comes to their mind. */
+public final class SensorWorkload implements Workload {
+    private static final String CHANNEL = "room";
+    /** Behind the last lie that is legal, there are some that are not. */
+    private static final long REACH = 2 * Measurand.RANGE;
+
+    private static final long DEADLINE_MICROS = 1_000_000;
+
+    private final Size size;
+
+    public SensorWorkload() {
+        this(Size.USUAL);
+    }
+
+    private SensorWorkload(Size size) {
+        this.size = size;
+    }
+
+    @Override
+    public String name() {
+        return "sensors";
+    }
+
+    @Override
+    public Size size() {
+        return size;
+    }
+
+    @Override
+    public Workload sized(Size other) {
+        return new SensorWorkload(other);
+    }
+
+    @Override
+    public Session begin(Setting setting) {
+        List<ClientId> sensors =
+                setting.clients().isEmpty() ? setting.genesis().replicas().subList(0, 1) : setting.clients();
+        return new Measuring(sensors, FusionConfig.first(CHANNEL, sensors.get(0), rules(sensors)));
+    }
+
+    /** With the largest tau for so many sensors. */
+    static ChannelRules rules(List<ClientId> ids) {
+        List<Sensor> sensors = IntStream.range(0, ids.size())
+                .mapToObj(index -> new Sensor(ids.get(index), "sensor-" + index))
+                .toList();
+        return new ChannelRules(
+                new ChannelRules.Unit("celsius", 1),
+                sensors,
+                (ids.size() - 1) / 2,
+                new ReadingLimits(-REACH, REACH, 0, Measurand.WIDTH_MAX),
+                Estimator.BI_MIDPOINT,
+                CloseRule.completeOrAfter(DEADLINE_MICROS),
+                1);
+    }
+
+    private final class Measuring implements Session {
+        private final List<ClientId> sensors;
+        private final FusionConfig config;
+        private final int honest;
+
+        Measuring(List<ClientId> sensors, FusionConfig config) {
+            this.sensors = sensors;
+            this.config = config;
+            this.honest = sensors.size() - config.rules().tau();
+        }
+
+        @Override
+        public List<Mount> mounts() {
+            return List.of(FusionService.MOUNT);
+        }
+
+        @Override
+        public Actor actor(int client, RandomStream random) {
+            return new Gauge(client, sensors, size, random, config, client >= honest);
+        }
+
+        @Override
+        public Model model() {
+            return Model.NONE;
+        }
+
+        @Override
+        public List<Check> invariants(Violations findings, Order order) {
+            return List.of(new SensorInvariants(config, honest, findings));
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package org.kingcobra.workload.market;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.wire.FusionCommand;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.wire.EscrowName;
+import org.kingcobra.mac.wire.Hold;
+import org.kingcobra.mac.wire.HoldReply;
+import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.wire.Slip;
+import org.kingcobra.request.MessageId;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.wire.MarketCommand;
+import org.kingcobra.request.wire.RequestEntry;
+import org.kingcobra.request.wire.RequestKey;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.workload.market.ActivityCounts.Kind;
+
+/**
+ * What was promised, by the ordered commands and their answers: which coins are set aside for whom, until when, and which queued item is
+ * whose. It says when a promise ends and who has the coins then; the services are compared with it after each batch.
+ */
+final class MarketBook implements Model {
+    /** Coins that are set aside: the payee's if that is said before the deadline, the payer's from then on. */
+    record Deal(ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {}
+
+    /** Who has a coin, since a deal about it has ended. */
+    record Settled(CoinId coin, ClientId owner, String how) {}
+
+    private final TreeMap<EscrowId, Deal> open = new TreeMap<>();
+    private final List<Settled> settled = new ArrayList<>();
+    private final List<String> wrong = new ArrayList<>();
+    private final QueueBook queue = new QueueBook(wrong);
+    private final RoundBook rounds = new RoundBook();
+    private final CheatBook cheats = new CheatBook();
+    private final ActivityCounts tally;
+    private long nowMicros;
+
+    MarketBook(ActivityCounts tally) {
+        this.tally = tally;
+    }
+
+    SortedMap<EscrowId, Deal> open() {
+        return open;
+    }
+
+    RoundBook rounds() {
+        return rounds;
+    }
+
+    CheatBook cheats() {
+        return cheats;
+    }
+
+    long nowMicros() {
+        return nowMicros;
+    }
+
+    /** What has ended since this was asked last. */
+    List<Settled> takeSettled() {
+        List<Settled> taken = List.copyOf(settled);
+        settled.clear();
+        return taken;
+    }
+
+    /** Answers that break a promise, since this was asked last. */
+    List<String> takeWrong() {
+        List<String> taken = List.copyOf(wrong);
+        wrong.clear();
+        return taken;
+    }
+
+    @Override
+    public boolean isTotal() {
+        return true;
+    }
+
+    @Override
+    public Optional<Reply> apply(int service, Ordered command) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void onTime(long agreedTimeMicros) {
+        nowMicros = agreedTimeMicros;
+        List.copyOf(open.entrySet()).stream()
+                .filter(entry -> entry.getValue().deadlineMicros() <= nowMicros)
+                .forEach(entry -> settle(entry.getKey(), entry.getValue().payer(), "at the deadline"));
+        queue.onTime(nowMicros);
+    }
+
+    @Override
+    public void answered(int service, Ordered command, Reply reply) {
+        try {
+            switch (service) {
+                case Ledger.TAG -> ledger(LedgerCommand.parseFrom(command.payload()), command.client(), reply);
+                case FusionService.TAG -> fusion(FusionCommand.parseFrom(command.payload()), command.client(), reply);
+                case RequestService.TAG -> market(MarketCommand.parseFrom(command.payload()), command.client(), reply);
+                default -> {} // promises nothing
+            }
+        } catch (InvalidProtocolBufferException e) {
+            // of a dishonest client, and refused
+        }
+    }
+
+    private void fusion(FusionCommand command, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
+        rounds.answered(command, reply);
+        cheats.answered(command, signer, reply);
+        if (command.hasSubmitReadings() && reply.isDone()) {
+            tally.count(Kind.READINGS);
+        }
+    }
+
+    private void ledger(LedgerCommand command, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
+        if (command.hasRedeem()) {
+            redeem(Slip.parseFrom(command.getRedeem().getSlip()), signer, reply);
+        }
+        if (!reply.isDone()) {
+            return;
+        }
+        switch (command.getCommandCase()) {
+            case HOLD -> {
+                Hold hold = command.getHold();
+                EscrowId id = escrow(HoldReply.parseFrom(reply.result()).getEscrow());
+                ClientId payee = new ClientId(hold.getReceiverTable(0));
+                open.put(id, new Deal(signer, payee, coins(hold.getCoinsList()), hold.getDeadlineMicros()));
+            }
+            case TRANSFER, TRANSFER_BATCH -> tally.count(Kind.PAYMENTS);
+            case RELEASE -> {
+                tally.count(Kind.PAYMENTS);
+                end(escrow(command.getRelease()), signer, true);
+            }
+            case REFUND -> end(escrow(command.getRefund()), signer, false);
+            default -> {} // moves no coin that is set aside
+        }
+    }
+
+    /** Coins that were set aside go to the receiver whom the slip names, if she brings it in time. */
+    private void redeem(Slip slip, ClientId signer, Reply reply) {
+        if (!signer.key().equals(slip.getReceiver()) || slip.getDeadlineMicros() <= nowMicros) {
+            if (reply.isDone()) {
+                wrong.add(signer + " was paid at " + nowMicros + " by a slip that is not hers, or too old");
+            }
+            return;
+        }
+        cheats.redeemed(slip, signer, reply);
+        EscrowId aside = new EscrowId(
+                Ledger.TAG, slip.getPayer().concat(ByteString.copyFrom(Longs.toByteArray(slip.getEscrow()))));
+        if (reply.isDone()) {
+            tally.count(Kind.SLIPS);
+            settle(aside, signer, "by a slip");
+        } else if (open.containsKey(aside)) {
+            wrong.add("a slip is not honoured whose coins are set aside: " + slip + reply);
+        }
+    }
+
+    /** By one of the two: who would lose by it must have said so. */
+    private void end(EscrowId id, ClientId signer, boolean isRelease) {
+        Deal deal = open.get(id);
+        if (deal == null) {
+            wrong.add("an escrow ended that was not open, at " + nowMicros);
+        } else if (!signer.equals(isRelease ? deal.payer() : deal.payee())) {
+            wrong.add(signer + " ended an escrow that is for somebody else to end");
+        } else {
+            settle(id, isRelease ? deal.payee() : deal.payer(), isRelease ? "by a release" : "by a refund");
+        }
+    }
+
+    private void market(MarketCommand command, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
+        switch (command.getCommandCase()) {
+            case PUBLISH_REQUEST -> {
+                if (reply.isDone()) {
+                    tally.count(Kind.ORDERS);
+                    RequestEntry entry = RequestEntry.parseFrom(reply.result());
+                    Deal deal = new Deal(
+                            signer,
+                            new ClientId(entry.getProvider()),
+                            coins(command.getPublishRequest().getCoinsList()),
+                            entry.getDeadlineMicros());
+                    if (entry.getProgress() == RequestEntry.Progress.OPEN) { // else an old order was sent again
+                        open.putIfAbsent(escrow(entry.getRequest()), deal);
+                    }
+                }
+            }
+            case PUBLISH_REPLY -> {
+                if (reply.isDone()) {
+                    EscrowId id = escrow(command.getPublishReply().getRequest());
+                    Optional.ofNullable(open.get(id))
+                            .ifPresentOrElse(
+                                    deal -> settle(id, deal.payee(), "by a reply"),
+                                    () -> wrong.add("a reply came to a request that was not open, at " + nowMicros));
+                }
+            }
+            default -> queue.answered(command, signer, reply);
+        }
+    }
+
+    private void settle(EscrowId id, ClientId owner, String how) {
+        Optional.ofNullable(open.remove(id))
+                .ifPresent(deal -> deal.coins().forEach(coin -> settled.add(new Settled(coin, owner, how))));
+    }
+
+    private static List<CoinId> coins(List<Long> serials) {
+        return serials.stream().map(CoinId::new).toList();
+    }
+
+    private static EscrowId escrow(EscrowName name) {
+        return new EscrowId(name.getIssuer(), name.getName());
+    }
+
+    /** The name under which the market sets the price of a request aside. */
+    private static EscrowId escrow(RequestKey key) {
+        MessageId message = new MessageId(
+                key.getMessage().getNode(),
+                key.getMessage().getBootEpochMillis(),
+                key.getMessage().getCounter());
+        return RequestService.escrow(new RequestId(new ClientId(key.getBuyer()), message));
+    }
+}

@@ -1,0 +1,94 @@
+package org.kingcobra.workload.market;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.FusionAnswer;
+import org.kingcobra.fusion.service.FusionClient;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.fusion.service.ReadingLimits;
+import org.kingcobra.fusion.service.Sensor;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.workload.market.Participant.Activity;
+import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Telling.Standing;
+
+/** Sensors of one quantity, whose owner changes the rules while readings are on their way. */
+final class Measuring implements Activity {
+    static final String CHANNEL = "room";
+    private static final long RANGE = 10_000;
+    private static final int WIDTH_MAX = 100;
+
+    private final Place place;
+    private final RandomStream random;
+    private final FusionClient client;
+    private final ArrayDeque<Standing> standing;
+    private Optional<FusionConfig> config = Optional.empty();
+    /** The last round that this run of the program has measured. */
+    private long measured;
+
+    /** @param standing is told of readings to which the order has agreed */
+    Measuring(Place place, Client client, RandomStream random, ArrayDeque<Standing> standing) {
+        this.place = place;
+        this.random = random;
+        this.client = new FusionClient(client);
+        this.standing = standing;
+    }
+
+    @Override
+    public void go() {
+        if (place.isFounder()) {
+            place.once("channel", () -> client.create(CHANNEL, rules()).thenApply(FusionAnswer::isDone));
+        }
+        if (config.isEmpty() || random.below(8) == 0) {
+            place.expect(client.config(CHANNEL).thenAccept(answer -> config = answer.value()));
+        } else if (place.isFounder() && random.below(6) == 0) {
+            place.expect(client.reconfigure(CHANNEL, rules()).thenAccept(answer -> config = answer.value()));
+        } else if (place.calendar().round() > measured) {
+            measured = place.calendar().round();
+            submit(config.get(), read(measured));
+        }
+    }
+
+    private void submit(FusionConfig rules, Reading reading) {
+        place.expect(client.submit(rules, reading).thenAccept(answer -> {
+            if (answer.value().equals(Optional.of(List.of(FusionStatus.ACCEPTED)))) {
+                standing.add(new Standing(rules, reading));
+            }
+        }));
+    }
+
+    /** With other limits each time: honest readings keep to the widest alone. */
+    private ChannelRules rules() {
+        List<Sensor> sensors = new ArrayList<>();
+        for (int i = 0; i < place.all().size(); i++) {
+            sensors.add(new Sensor(place.all().get(i), "sensor-" + i));
+        }
+        return new ChannelRules(
+                new ChannelRules.Unit("celsius", 1),
+                sensors,
+                (sensors.size() - 1) / 2,
+                new ReadingLimits(-RANGE, RANGE, 0, WIDTH_MAX / (1 + random.below(3))),
+                random.pick(Estimator.class),
+                CloseRule.completeOrAfter(place.calendar().readingMicros()),
+                1);
+    }
+
+    /** As wide as the rules allow that the sensor knows, and never the same if it looks again. */
+    private Reading read(long round) {
+        int width = (int) config.orElseThrow().rules().limits().maxWidth();
+        long lo = truth(round) - random.below(width + 1);
+        return new Reading(round, lo, lo + width);
+    }
+
+    static long truth(long round) {
+        return Math.floorMod(round * 377, RANGE / 2);
+    }
+}

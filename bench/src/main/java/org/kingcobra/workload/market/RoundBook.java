@@ -1,0 +1,86 @@
+package org.kingcobra.workload.market;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.FusionResult.Fused;
+import org.kingcobra.fusion.FusionResult.NoQuorum;
+import org.kingcobra.fusion.FusionResult.TooFewReadings;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionAnswer;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.fusion.wire.FusionCommand;
+import org.kingcobra.fusion.wire.SubmitReadings;
+
+/** How many readings count in each round, by the rules under which they were signed. */
+final class RoundBook {
+    private record Place(long epoch, long round) {}
+
+    private final Map<ByteString, Long> epochs = new HashMap<>(); // never iterated
+    private final Map<Place, Integer> readings = new HashMap<>(); // never iterated
+
+    void answered(FusionCommand command, Reply reply) throws InvalidProtocolBufferException {
+        switch (command.getCommandCase()) {
+            case CREATE_CHANNEL, RECONFIGURE ->
+                FusionAnswer.config(reply).value().ifPresent(this::begin);
+            case SUBMIT_READINGS ->
+                FusionAnswer.statuses(reply)
+                        .value()
+                        .ifPresent(statuses -> submitted(command.getSubmitReadings(), statuses));
+            default -> {} // adds no reading
+        }
+    }
+
+    private void begin(FusionConfig config) {
+        epochs.put(config.digest().bytes(), config.epoch());
+    }
+
+    private void submitted(SubmitReadings submission, List<FusionStatus> statuses) {
+        for (int i = 0; i < statuses.size(); i++) {
+            if (statuses.get(i) == FusionStatus.ACCEPTED) {
+                long epoch = epochs.getOrDefault(submission.getRules(), 0L);
+                readings.merge(new Place(epoch, submission.getRound(i)), 1, Integer::sum);
+            }
+        }
+    }
+
+    /** The round that an event tells of. */
+    static Optional<ClosedRound> closed(ByteString leaf) {
+        try {
+            return ClosedRound.decode(Leaf.parseFrom(leaf).getEvent().getPayload());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("expected an event, as the host has written it", e);
+        }
+    }
+
+    /** What is wrong with a round that was closed; all sensors are honest. */
+    Optional<String> wrong(ClosedRound closed) {
+        int signed = readings.getOrDefault(new Place(closed.epoch(), closed.round()), 0);
+        OptionalInt present = present(closed.result());
+        if (present.isPresent() && present.getAsInt() != signed) {
+            return Optional.of(closed + " is made of " + present.getAsInt() + " readings, and " + signed
+                    + " were signed under its rules");
+        }
+        boolean isTrue =
+                !(closed.result() instanceof Fused fused) || fused.bounds().contains(Measuring.truth(closed.round()));
+        return isTrue ? Optional.empty() : Optional.of(closed + " leaves out the truth");
+    }
+
+    private static OptionalInt present(FusionResult result) {
+        if (result instanceof Fused fused) {
+            return OptionalInt.of(fused.present());
+        }
+        if (result instanceof TooFewReadings few) {
+            return OptionalInt.of(few.present());
+        }
+        return result instanceof NoQuorum none ? OptionalInt.of(none.present()) : OptionalInt.empty();
+    }
+}

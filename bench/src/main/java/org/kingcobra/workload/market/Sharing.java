@@ -1,0 +1,73 @@
+package org.kingcobra.workload.market;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.request.Answer;
+import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.QueueClient;
+import org.kingcobra.request.TopicClient;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.workload.market.Participant.Activity;
+import org.kingcobra.workload.market.Participant.Place;
+
+/** One queue that is often full, and one topic. */
+final class Sharing implements Activity {
+    static final String QUEUE = "work";
+    static final int CAPACITY = 3;
+    private static final String TOPIC = "news";
+
+    private final Place place;
+    private final RandomStream random;
+    private final QueueClient queues;
+    private final TopicClient topics;
+    private final ArrayDeque<Long> claimed = new ArrayDeque<>();
+    private long heard;
+
+    Sharing(Place place, Client client, RandomStream random) {
+        this.place = place;
+        this.random = random;
+        MarketClient market = new MarketClient(client);
+        this.queues = market.queues();
+        this.topics = market.topics();
+    }
+
+    @Override
+    public void go() {
+        if (place.isFounder()) {
+            place.once("queue", () -> queues.create(QUEUE, CAPACITY).thenApply(Answer::isDone));
+            place.once("topic", () -> topics.create(TOPIC).thenApply(Answer::isDone));
+        }
+        place.once("subscription", () -> topics.subscribe(TOPIC).thenApply(Answer::isDone));
+        ByteString body = ByteString.copyFromUtf8("item " + random.below(100));
+        switch (random.below(8)) {
+            case 0, 1 -> place.expect(queues.enqueue(QUEUE, body));
+            case 2, 3 ->
+                place.expect(queues.claim(QUEUE, lease())
+                        .thenAccept(answer -> answer.value()
+                                .ifPresent(claim -> work(claim.item().number()))));
+            case 4, 5 ->
+                Optional.ofNullable(claimed.poll())
+                        .ifPresent(number -> place.expect(queues.acknowledge(QUEUE, number)));
+            case 6 -> place.expect(topics.publish(TOPIC, body));
+            default ->
+                place.expect(topics.fetch(TOPIC, heard + 1, 4)
+                        .thenAccept(answer -> answer.value().ifPresent(page -> heard = page.nextNumber() - 1)));
+        }
+    }
+
+    /** Some is done at once, some later and some never. */
+    private void work(long number) {
+        if (random.below(2) == 0) {
+            place.expect(queues.acknowledge(QUEUE, number));
+        } else {
+            claimed.add(number);
+        }
+    }
+
+    private long lease() {
+        return Math.min(MarketLimits.LEASE_MICROS_MAX, place.calendar().readingMicros() * (1 + random.below(3)));
+    }
+}

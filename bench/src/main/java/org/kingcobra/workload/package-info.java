@@ -1,0 +1,8 @@
+/**
+ * The services of the library as workloads: money that must neither double nor vanish, a court that must count every vote once,
+ * sensors whose lies must not carry the day. Knows the services, {@code sim.workload} and {@code sim.check}. Pure; open {@link org.kingcobra.workload.MoneyWorkload} first.
+ */
+@NullMarked
+package org.kingcobra.workload;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.demo;
+
+import org.jspecify.annotations.NullMarked;

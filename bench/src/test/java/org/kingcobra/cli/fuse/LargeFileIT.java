@@ -1,0 +1,101 @@
+package org.kingcobra.cli.fuse;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.KingCobra;
+
+/** Files larger than the memory, in a Java machine of its own with 12 MB of heap. */
+class LargeFileIT {
+    private static final int ROUNDS = 160_000;
+    private static final List<String> SENSORS = List.of("hall", "attic", "cellar");
+    private static final int MINUTES_MAX = 3;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aFileWhoseRoundsAreInOrderTakesNoMoreMemoryThanASmallOne() throws Exception {
+        Path file = folder.resolve("sorted.csv");
+        try (BufferedWriter out = Files.newBufferedWriter(file)) {
+            out.write("time,sensor,value\n");
+            for (int round = 0; round < ROUNDS; round++) {
+                for (String sensor : SENSORS) {
+                    out.write(line(round, sensor));
+                }
+            }
+        }
+        assertTrue(Files.size(file) > 12 << 20);
+        CommandRun run = fuse(file);
+        assertEquals(ExitCode.OK, run.status(), run.err());
+        assertEquals(ROUNDS + 1, run.lines().size());
+        assertTrue(
+                run.lines().stream().skip(1).allMatch(line -> line.endsWith(",FUSED,19.500000,20.500000,20.000000,")));
+    }
+
+    @Test
+    void aFileWhoseRoundsAreMixedIsRefusedWithTheCommandThatSortsIt() throws Exception {
+        Path file = folder.resolve("by-sensor.csv");
+        try (BufferedWriter out = Files.newBufferedWriter(file)) {
+            out.write("time,sensor,value\n");
+            for (String sensor : SENSORS) {
+                for (int round = 0; round < ROUNDS / 2; round++) {
+                    out.write(line(round, sensor));
+                }
+            }
+        }
+        CommandRun run = fuse(file);
+        assertEquals(ExitCode.USAGE, run.status(), run.err());
+        assertEquals("", run.out());
+        assertTrue(
+                run.err()
+                        .contains("sort it with (head -n 1 " + file + "; tail -n +2 " + file
+                                + " | LC_ALL=C sort -s -t ',' -k 1,1) > sorted.csv"),
+                run.err());
+    }
+
+    private static String line(int round, String sensor) {
+        return LocalDateTime.of(2025, 1, 1, 0, 0).plusSeconds(10L * round) + "," + sensor + ",20\n";
+    }
+
+    private CommandRun fuse(Path file) throws IOException, InterruptedException {
+        Path out = folder.resolve("out.txt");
+        Path err = folder.resolve("err.txt");
+        Process machine = new ProcessBuilder(Stream.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java")
+                                        .toString(),
+                                "-Xmx12m",
+                                "-XX:+UseSerialGC",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                KingCobra.class.getName(),
+                                "fuse",
+                                "--local",
+                                "--tau",
+                                "1",
+                                "--half-width",
+                                "0.5",
+                                "--input",
+                                file.toString())
+                        .toList())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        if (!machine.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
+            machine.destroyForcibly().waitFor();
+        }
+        return new CommandRun(machine.exitValue(), Files.readString(out), Files.readString(err));
+    }
+}

@@ -1,0 +1,70 @@
+package org.kingcobra.cli.fuse;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.UsageException;
+
+class ProgressPrinterTest {
+    private static final ReadingsFile.Wanted NOTHING_SPECIAL = new ReadingsFile.Wanted(
+            new ColumnGuess.Wanted(List.of(), Optional.empty(), List.of(), Map.of()), Optional.empty());
+
+    private final StringWriter err = new StringWriter();
+    private final AtomicLong nanos = new AtomicLong();
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void shortWorkIsSilent() {
+        ProgressPrinter progress = progress(true, 0);
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(2) - 1);
+        progress.at("too early");
+        assertEquals("", err.toString());
+        nanos.incrementAndGet();
+        progress.at("in time");
+        progress.at("at once again");
+        assertEquals("in time\n", err.toString());
+    }
+
+    @Test
+    void readingALongFileSaysHowFarItIs() throws IOException, UsageException {
+        List<String> said = readSlowly(true).lines().toList();
+        assertEquals(9, said.size());
+        assertEquals("read 27 % of readings.csv", said.get(0));
+        assertEquals("read 100 % of readings.csv", said.get(8));
+    }
+
+    @Test
+    void nothingIsSaidWhereNobodyWatches() throws IOException, UsageException {
+        assertEquals("", readSlowly(false));
+    }
+
+    /** On a machine on which a second passes between two looks at the clock. */
+    private String readSlowly(boolean watched) throws IOException, UsageException {
+        Path file = Files.writeString(
+                folder.resolve("readings.csv"),
+                "round,sensor,lo,hi\n" + "1,a sensor with a name of fifty characters,0,1\n".repeat(10_000));
+        try (ReadingSource source = ReadingSource.open(file)) {
+            ReadingsFile.open(source, NOTHING_SPECIAL, progress(watched, TimeUnit.SECONDS.toNanos(1)))
+                    .forEach((round, sensor, ends) -> {});
+        }
+        return err.toString().replace(folder + "/", "");
+    }
+
+    private ProgressPrinter progress(boolean watched, long step) {
+        return new ProgressPrinter(new PrintWriter(err, true), watched, () -> nanos.getAndAdd(step));
+    }
+}

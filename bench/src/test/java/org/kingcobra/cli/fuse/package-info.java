@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.fuse;
+
+import org.jspecify.annotations.NullMarked;

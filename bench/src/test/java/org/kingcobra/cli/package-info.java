@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli;
+
+import org.jspecify.annotations.NullMarked;

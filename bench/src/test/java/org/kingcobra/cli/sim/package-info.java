@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.sim;
+
+import org.jspecify.annotations.NullMarked;

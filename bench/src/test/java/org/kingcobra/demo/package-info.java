@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.demo;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,127 @@
+package org.kingcobra.workload;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.TopicEvent;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.Execution.Answer;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.PublishedEvent;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.fusion.FusionResult.Outcome;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+
+/** Five sensors, of which two lie, one after the other, and nothing else goes wrong. */
+class SensorWorkloadTest {
+    private static final int HONEST = 3;
+    private static final List<Identity> SENSORS = IntStream.range(0, 5)
+            .mapToObj(number -> ServiceHarness.identity("sensor " + number))
+            .toList();
+    private static final List<ClientId> IDS = SENSORS.stream().map(Identity::id).toList();
+    private static final FusionConfig CONFIG = FusionConfig.first("room", IDS.get(0), SensorWorkload.rules(IDS));
+
+    private final ServiceHarness harness = ServiceHarness.with(FusionService.MOUNT);
+
+    /** Rounds that have closed, told to invariants that take so many sensors for honest. */
+    private List<Violation> found(int honest) {
+        Violations findings = new Violations();
+        SensorInvariants invariants = new SensorInvariants(CONFIG, honest, findings);
+        List<Answer> leaves =
+                harness.events().stream().map(SensorWorkloadTest::leaf).toList();
+        Execution execution = new Execution(1, harness.host().chainHead(), leaves, new MerkleTree(List.of()));
+        invariants.executed(new Executed(0, 2, List.of(), execution, harness.host()));
+        return findings.list();
+    }
+
+    private static Answer leaf(TopicEvent event) {
+        PublishedEvent published = PublishedEvent.newBuilder()
+                .setTopic(event.topic())
+                .setPayload(event.payload())
+                .build();
+        return new Answer(
+                Optional.empty(),
+                Optional.of(event.topic()),
+                Leaf.newBuilder().setEvent(published).build().toByteString());
+    }
+
+    private void measure() {
+        Session session = new SensorWorkload()
+                .sized(new Size(SENSORS.size(), 60, 4))
+                .begin(new Setting(ServiceHarness.genesis(), IDS, (key, digest, signature) -> true));
+        List<Actor> actors = new ArrayList<>();
+        for (int sensor = 0; sensor < SENSORS.size(); sensor++) {
+            actors.add(session.actor(sensor, RandomStream.named(7, "sensor " + sensor)));
+        }
+        while (!actors.stream().allMatch(Actor::isDone)) {
+            for (int sensor = 0; sensor < SENSORS.size(); sensor++) {
+                ask(SENSORS.get(sensor), actors.get(sensor));
+            }
+        }
+    }
+
+    private void ask(Identity sensor, Actor actor) {
+        List<Reply> replies = new ArrayList<>();
+        for (RequestedOperation operation : actor.next()) {
+            replies.add(harness.execute(sensor, operation.service(), operation.payload()));
+        }
+        actor.answered(replies);
+    }
+
+    @Test
+    void whatIsFusedHoldsTheTruthAndFaultySensorsAreConvicted() {
+        measure();
+        assertEquals(List.of(), found(HONEST));
+        List<ClosedRound> rounds = harness.events().stream()
+                .map(event -> ClosedRound.decode(event.payload()).orElseThrow())
+                .toList();
+        assertTrue(
+                rounds.stream()
+                                .filter(round -> round.result().outcome() == Outcome.FUSED)
+                                .count()
+                        > 20,
+                rounds::toString);
+        FusionService service = harness.service(FusionService.class);
+        for (int liar = HONEST; liar < SENSORS.size(); liar++) {
+            assertTrue(service.record("room", IDS.get(liar)).counts().convictions() > 0);
+            assertTrue(service.record("room", IDS.get(liar)).counts().refused() > 0);
+        }
+    }
+
+    @Test
+    void whoeverIsTakenForHonestAndLiesIsFound() {
+        measure();
+        assertTrue(
+                found(SENSORS.size()).stream()
+                        .anyMatch(violation -> violation.invariant().equals("I10")),
+                "the last two are convicted");
+    }
+
+    @Test
+    void boundsBeyondWhatHonestSensorsHaveReadAreFound() {
+        measure();
+        assertTrue(
+                found(1).stream().anyMatch(violation -> violation.invariant().equals("I12")),
+                "what one sensor has read is narrower than what all have");
+    }
+}

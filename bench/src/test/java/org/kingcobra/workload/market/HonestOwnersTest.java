@@ -1,0 +1,55 @@
+package org.kingcobra.workload.market;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.sim.ClientLoad;
+import org.kingcobra.sim.Deployment;
+import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.workload.market.ActivityCounts.Kind;
+
+/**
+ * Owners with two devices each pay, order and measure with the shipped client classes, whose programs crash at every step. The
+ * invariants of each run check that nobody honest is convicted (I10), and that every cheat is whom a victim has reported (I11).
+ */
+class HonestOwnersTest {
+    private static final boolean IS_NIGHTLY = Boolean.getBoolean("kingcobra.nightly");
+    /** Payments, orders and readings together; a hundred thousand with {@code -Dkingcobra.nightly=true}. */
+    private static final long DEEDS = IS_NIGHTLY ? 100_000 : 200;
+
+    private static final OrderSettings SETTINGS =
+            new OrderSettings(4, 128, 64, 1 << 20, 1_024, 1_000_000, 250_000, 1_000_000);
+    private static final int CLIENTS = 8;
+    private static final int OPERATIONS_EACH = IS_NIGHTLY ? 2_000 : 150;
+    private static final int TOGETHER = 24;
+    private static final long THINK_MICROS = 2_000;
+    private static final long CLOCK_MICROS = 50_000;
+
+    private static long deeds(ActivityCounts tally) {
+        return tally.of(Kind.PAYMENTS) + tally.of(Kind.SLIPS) + tally.of(Kind.ORDERS) + tally.of(Kind.READINGS);
+    }
+
+    @Test
+    void honestOwnersAreNeverConvictedAndEveryProvenCheatIs() {
+        ActivityCounts tally = new ActivityCounts();
+        MarketWorkload market = new MarketWorkload(Size.USUAL, tally);
+        ClientLoad load = new ClientLoad(CLIENTS, OPERATIONS_EACH, TOGETHER, THINK_MICROS);
+        int runs = 0;
+        while (deeds(tally) < DEEDS || tally.of(Kind.CONVICTIONS) == 0) {
+            Scenario scenario = new Scenario(4, runs++, market.name(), SETTINGS, load, 0, false, FaultPlan.EMPTY)
+                    .with(Deployment.PLAIN.withClockMicros(CLOCK_MICROS));
+            SimReport report = Simulation.run(scenario, market);
+            assertEquals(List.of(), report.violations(), scenario.toString());
+        }
+        System.out.println("market in " + runs + " runs: " + tally);
+        assertTrue(tally.of(Kind.CRASHES) > deeds(tally) / 100, tally.toString());
+        assertTrue(tally.of(Kind.PROOFS) >= tally.of(Kind.CONVICTIONS), tally.toString());
+    }
+}

@@ -1,0 +1,199 @@
+package org.kingcobra.workload.market;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.arbiter.ArbiterRules;
+import org.kingcobra.arbiter.ArbiterService;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.PaymentSlip;
+import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.wire.HoldReply;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Violations;
+
+/** The services and the book of promises; where the two are told of different things, that is seen. */
+class MarketInvariantsTest {
+    private static final Identity MINT = ServiceHarness.identity("mint");
+    private static final Identity ALICE = ServiceHarness.identity("alice");
+    private static final Identity BOB = ServiceHarness.identity("bob");
+    private static final Identity CAROL = ServiceHarness.identity("carol");
+    private static final ArbiterRules RULES = ArbiterRules.usual(MINT.id(), 0);
+    private static final long NOW = 1_767_225_600_000_000L;
+    private static final long DEADLINE = NOW + 60_000_000;
+    /** The ledger refuses it, and nothing changes. */
+    private static final ByteString REFUSED = spend(99, 0, BOB);
+
+    private final ServiceHarness harness = ServiceHarness.with(
+            Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)),
+            FusionService.MOUNT,
+            RequestService.mount(MINT.id()),
+            ArbiterService.mount(RULES, ServiceHarness.genesis()));
+    private final MarketBook book = new MarketBook(new ActivityCounts());
+    private final Violations findings = new Violations();
+    private MarketInvariants invariants = invariants(Set.of());
+
+    private MarketInvariants invariants(Set<ClientId> cheats) {
+        Order order = new Order() {
+            @Override
+            public long lastSequence() {
+                return harness.host().sequence();
+            }
+
+            @Override
+            public OptionalLong placeOf(OperationId id, RequestedOperation operation) {
+                return OptionalLong.empty();
+            }
+        };
+        return new MarketInvariants(
+                new MarketInvariants.Known(book, RULES, new ArrayList<>(), cheats, new ActivityCounts()),
+                order,
+                findings);
+    }
+
+    private static ByteString spend(int serial, int hop, Identity receiver) {
+        return LedgerCommands.transfer(List.of(new Spend(new CoinId(serial), hop, receiver.id())));
+    }
+
+    private static ByteString hold(Identity receiver) {
+        return LedgerCommands.hold(List.of(new Spend(new CoinId(1), 0, receiver.id())), DEADLINE);
+    }
+
+    private static ByteString slip(long escrow, Identity receiver) {
+        List<Spend> spends = List.of(new Spend(new CoinId(1), 0, receiver.id()));
+        return LedgerCommands.redeem(PaymentSlip.sign(ServiceHarness.groupId(), ALICE, escrow, spends, DEADLINE));
+    }
+
+    private Reply order(Identity who, ByteString command) {
+        return order(who, command, command);
+    }
+
+    /** The ledger hears of one thing and the book of another. */
+    private Reply order(Identity who, ByteString forLedger, ByteString forBook) {
+        Reply reply = harness.execute(who, Ledger.TAG, forLedger);
+        long sequence = harness.host().sequence();
+        Ordered command = new Ordered(
+                sequence, 0, new OperationId(who.id(), sequence), forBook, 0, new Origin(ByteString.EMPTY, 0));
+        book.answered(Ledger.TAG, command, reply);
+        look();
+        return reply;
+    }
+
+    private void look() {
+        long sequence = harness.host().sequence();
+        Execution execution = new Execution(sequence, harness.host().chainHead(), List.of(), new MerkleTree(List.of()));
+        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.host()));
+    }
+
+    private void advanceTo(long micros) {
+        harness.advanceTo(micros);
+        book.onTime(micros);
+        look();
+    }
+
+    private void begin() {
+        advanceTo(NOW);
+        order(MINT, LedgerCommands.mint(1, 3, ALICE.id()));
+    }
+
+    private static EscrowId escrow(Reply held) throws InvalidProtocolBufferException {
+        var name = HoldReply.parseFrom(held.result()).getEscrow();
+        return new EscrowId(name.getIssuer(), name.getName());
+    }
+
+    private List<String> found() {
+        return findings.list().stream().map(violation -> violation.invariant()).toList();
+    }
+
+    @Test
+    void promisesThatAreKeptViolateNothing() throws InvalidProtocolBufferException {
+        begin();
+        Reply held = order(ALICE, hold(BOB));
+        order(ALICE, LedgerCommands.release(escrow(held)));
+        order(ALICE, LedgerCommands.hold(List.of(new Spend(new CoinId(2), 0, CAROL.id())), DEADLINE));
+        advanceTo(DEADLINE);
+        assertEquals(List.of(), found());
+    }
+
+    @Test
+    void anEscrowThatStaysOpenAfterItsDeadlineIsFound() {
+        begin();
+        order(ALICE, hold(BOB));
+        book.onTime(DEADLINE);
+        order(ALICE, LedgerCommands.supply());
+        assertEquals(Set.of("I20"), Set.copyOf(found()));
+    }
+
+    @Test
+    void aCoinThatGoesToSomebodyElseThanWasPromisedIsFound() throws InvalidProtocolBufferException {
+        begin();
+        Reply held = order(ALICE, hold(BOB), hold(CAROL));
+        assertEquals(List.of(), found());
+        order(ALICE, LedgerCommands.release(escrow(held)));
+        assertEquals(List.of("I20"), found());
+    }
+
+    @Test
+    void aSlipThatIsNotHonouredThoughItsCoinsAreSetAsideIsFound() {
+        begin();
+        order(ALICE, hold(ALICE));
+        order(BOB, slip(1, BOB));
+        assertEquals(List.of(), found());
+        order(ALICE, LedgerCommands.hold(List.of(new Spend(new CoinId(2), 0, ALICE.id())), DEADLINE));
+        ByteString second = LedgerCommands.redeem(PaymentSlip.sign(
+                ServiceHarness.groupId(), ALICE, 2, List.of(new Spend(new CoinId(2), 0, BOB.id())), DEADLINE));
+        order(BOB, REFUSED, second);
+        assertEquals(List.of("I20"), found());
+    }
+
+    /** Alice promises one coin to two and is convicted: right if she is known to cheat, and a violation if she is honest. */
+    @Test
+    void somebodyHonestWhoIsConvictedIsFound() {
+        begin();
+        order(BOB, slip(0, BOB));
+        assertEquals(List.of(), found());
+        order(CAROL, slip(0, CAROL));
+        assertEquals(List.of("I10"), found());
+    }
+
+    @Test
+    void aCheatWhoIsConvictedViolatesNothing() {
+        invariants = invariants(Set.of(ALICE.id()));
+        begin();
+        order(BOB, slip(0, BOB));
+        order(CAROL, slip(0, CAROL));
+        assertEquals(List.of(), found());
+    }
+
+    @Test
+    void aCheatWhoIsProvenAndNotConvictedIsFound() {
+        invariants = invariants(Set.of(ALICE.id()));
+        begin();
+        order(BOB, slip(0, BOB));
+        order(CAROL, REFUSED, slip(0, CAROL));
+        assertEquals(List.of("I11"), found());
+    }
+}

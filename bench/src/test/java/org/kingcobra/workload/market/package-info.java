@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.workload.market;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package org.kingcobra.sim;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.FaultKind;
+
+/**
+ * What a run came to.
+ *
+ * @param violations the earliest first
+ * @param trace equal for equal scenarios, on every machine
+ * @param faults how many of each kind have begun
+ * @param lies how many of each kind were told
+ */
+public record SimReport(
+        Scenario scenario,
+        List<Violation> violations,
+        Digest trace,
+        Marks marks,
+        SortedMap<FaultKind, Long> faults,
+        SortedMap<Behaviour, Long> lies,
+        long virtualMicros,
+        long events) {
+    public SimReport {
+        violations = ImmutableList.sortedCopyOf(Comparator.comparingLong(Violation::atMicros), violations);
+        faults = ImmutableSortedMap.copyOfSorted(faults);
+        lies = ImmutableSortedMap.copyOfSorted(lies);
+    }
+
+    /** The same, with one violation more. */
+    public SimReport with(Violation found) {
+        List<Violation> all =
+                ImmutableList.<Violation>builder().addAll(violations).add(found).build();
+        return new SimReport(scenario, all, trace, marks, faults, lies, virtualMicros, events);
+    }
+
+    public boolean isClean() {
+        return violations.isEmpty();
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Ledger, fusion, market and arbiters in one group, used through the client classes that are shipped. Knows the services,
- * {@code sim.workload} and {@code sim.check}. Pure; open {@link org.kingcobra.sim.market.MarketWorkload} first.
- */
-@NullMarked
-package org.kingcobra.sim.market;
-
-import org.jspecify.annotations.NullMarked;

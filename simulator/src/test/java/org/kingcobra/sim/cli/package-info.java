@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.sim.cli;
-
-import org.jspecify.annotations.NullMarked;

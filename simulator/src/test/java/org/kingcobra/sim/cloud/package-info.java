@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.sim.cloud;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.sim.market;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.sim.services;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.sim.workload;
-
-import org.jspecify.annotations.NullMarked;
