@@ -81,7 +81,7 @@ final class OrderingBugs {
                         "contradicting-proposals-forgiven",
                         "a leader that proposes two values for a slot is not reported",
                         in(
-                                "ProposeHandler",
+                                "Proposing",
                                 ".ifPresent(first -> leaderChange.accuse(new Evidence.Equivocation(first, vote)));",
                                 ".isPresent();")),
                 bug(
@@ -106,9 +106,9 @@ final class OrderingBugs {
                         "skips-an-undecided-sequence",
                         "what is decided is delivered although something before it is not",
                         in(
-                                "Delivery",
+                                "Voting",
                                 ".find(state.instances.delivered() + 1)",
-                                ".behind(state.instances.delivered()).stream()\n                .findFirst()")));
+                                ".after(state.instances.delivered()).stream()\n                .findFirst()")));
     }
 
     static List<PlantedBug> newRegency() {
@@ -116,7 +116,7 @@ final class OrderingBugs {
                 bug(
                         "lock-missing-in-stopdata",
                         "a STOPDATA tells of decisions, not of locks",
-                        in("StopDataHandler", ".or(instance::lock)", "")),
+                        in("LeaderChange", ".or(instance::lock)", "")),
                 bug(
                         "sync-forgets-locks",
                         "the new regency starts from decisions alone",
@@ -135,18 +135,18 @@ final class OrderingBugs {
                         "sync-of-too-few",
                         "f+1 STOPDATAs start a regency",
                         in(
-                                "StopDataHandler",
+                                "LeaderChange",
                                 "proofs.size() >= state.quorum()",
                                 "proofs.size() >= state.membership.size().oneCorrect()"),
                         in(
-                                "SyncHandler",
+                                "LeaderChange",
                                 "distinct >= state.quorum()",
                                 "distinct >= state.membership.size().oneCorrect()")),
                 bug(
                         "stopdatas-not-distinct",
                         "a SYNC may show one replica's STOPDATA several times",
                         in(
-                                "SyncHandler",
+                                "LeaderChange",
                                 "distinct == sync.proofs().size()\n                && distinct >= ",
                                 "sync.proofs().size() >= ")));
     }
@@ -164,14 +164,14 @@ final class OrderingBugs {
                         "stop-said-once",
                         "a STOP that is lost is never sent again",
                         in(
-                                "StatusHandler",
+                                "Fetching",
                                 "regencies.ownStop().ifPresent(stop -> state.send(from, new Message.Stop(stop)));",
                                 "")),
                 bug(
                         "silent-new-leader-waited-for",
                         "a leader that does not start its regency is never left",
-                        in("Timers", "return patience.startByMicros();", "return Long.MAX_VALUE;"),
-                        in("Timers", "return state.nowMicros >= patience.startByMicros();", "return false;")));
+                        in("Timers", "return timeout.startByMicros();", "return Long.MAX_VALUE;"),
+                        in("Timers", "return state.nowMicros >= timeout.startByMicros();", "return false;")));
     }
 
     static List<PlantedBug> reads() {

@@ -16,12 +16,12 @@ final class RecoveryBugs {
                 bug(
                         "write-forgotten-at-restart",
                         "after a restart a replica does not know what it wrote",
-                        new Edit(ORDER + "RecalledVotes", "instance.recallWrite(entry.write());", "")),
+                        new Edit(ORDER + "PastVotes", "instance.recallWrite(entry.write());", "")),
                 bug(
                         "lock-forgotten-at-restart",
                         "after a restart a replica does not know what it accepted",
                         new Edit(
-                                ORDER + "RecalledVotes",
+                                ORDER + "PastVotes",
                                 ".ifPresent(instance -> instance.recallAccept(entry.accept(), entry.lock()));",
                                 ".isPresent();")),
                 bug(
@@ -76,8 +76,8 @@ final class RecoveryBugs {
                         "decision-of-a-peer-believed",
                         "a decision that a peer sends is taken without its certificate being checked",
                         new Edit(
-                                ORDER + "DecidedHandler",
-                                "state.verifies(certificate, SignedKind.ACCEPT)",
+                                ORDER + "Fetching",
+                                "state.requireValid(certificate, SignedKind.ACCEPT)",
                                 "certificate.kind() == SignedKind.ACCEPT")),
                 bug(
                         "checkpoint-of-one-donor",

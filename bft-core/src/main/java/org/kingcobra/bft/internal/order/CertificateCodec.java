@@ -8,12 +8,12 @@ public final class CertificateCodec {
     private CertificateCodec() {}
 
     public static CertificateProto encode(Certificate certificate) {
-        return Parts.encode(certificate);
+        return WireParts.encode(certificate);
     }
 
     public static Optional<Certificate> decode(CertificateProto certificate) {
         try {
-            return Optional.of(Parts.certificate(certificate));
+            return Optional.of(WireParts.certificate(certificate));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

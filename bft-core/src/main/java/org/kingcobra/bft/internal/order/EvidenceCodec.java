@@ -16,13 +16,13 @@ public final class EvidenceCodec {
         EvidenceProto.Builder encoded = EvidenceProto.newBuilder();
         if (evidence instanceof Evidence.Equivocation equivocation) {
             encoded.setEquivocation(EquivocationProto.newBuilder()
-                    .setFirst(Parts.encode(equivocation.first()))
-                    .setSecond(Parts.encode(equivocation.second())));
+                    .setFirst(WireParts.encode(equivocation.first()))
+                    .setSecond(WireParts.encode(equivocation.second())));
         } else if (evidence instanceof Evidence.ForgedEnvelope forged) {
             encoded.setForgedEnvelope(ForgedEnvelopeProto.newBuilder()
                     .setProposal(ProposeProto.newBuilder()
-                            .setVote(Parts.encode(forged.proposal()))
-                            .setBatch(Parts.encode(forged.batch())))
+                            .setVote(WireParts.encode(forged.proposal()))
+                            .setBatch(WireParts.encode(forged.batch())))
                     .setIndex(forged.index()));
         }
         return encoded.build().toByteString();
@@ -40,12 +40,14 @@ public final class EvidenceCodec {
         return switch (evidence.getEvidenceCase()) {
             case EQUIVOCATION ->
                 Optional.of(new Evidence.Equivocation(
-                        Parts.vote(evidence.getEquivocation().getFirst()),
-                        Parts.vote(evidence.getEquivocation().getSecond())));
+                        WireParts.vote(evidence.getEquivocation().getFirst()),
+                        WireParts.vote(evidence.getEquivocation().getSecond())));
             case FORGED_ENVELOPE ->
                 Optional.of(new Evidence.ForgedEnvelope(
-                        Parts.vote(evidence.getForgedEnvelope().getProposal().getVote()),
-                        Parts.batch(evidence.getForgedEnvelope().getProposal().getBatch()),
+                        WireParts.vote(
+                                evidence.getForgedEnvelope().getProposal().getVote()),
+                        WireParts.batch(
+                                evidence.getForgedEnvelope().getProposal().getBatch()),
                         evidence.getForgedEnvelope().getIndex()));
             case EVIDENCE_NOT_SET -> Optional.empty();
         };

@@ -1,36 +1,63 @@
 package org.kingcobra.bft.internal.order;
 
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a replica asks of others to get what it has missed: by STATUS whatever they have said and it lacks, and single batches under
- * a certificate. States are another protocol's business.
+ * STATUS, FETCH and DECIDED: a replica gets what it has missed, so no message has to arrive at the first try (rules 7
+ * and 8). Source: Castro and Liskov, TOCS 2002, retransmission. Whole states have a protocol of their own.
  */
 final class Fetching {
-    private final OrderState state;
-    /** While this replica goes on, what it lacks is on its way: but for what a SYNC has chosen, which nobody proposes. */
-    private long executedWhenAsked;
+    /** The most decisions in one answer. */
+    private static final int DECISIONS_PER_ANSWER = 64;
+    /** Status periods until a peer without progress gets the same decisions again. */
+    private static final int PERIODS_TO_REPEAT = 2;
+    /** Full batches that one peer gets in half a status period. */
+    private static final long BATCHES_PER_PERIOD = 2;
 
-    Fetching(OrderState state) {
+    private final OrderState state;
+    private final LeaderChange leaderChange;
+    private final Checkpoints checkpoints;
+    private final PeerRateLimit answers;
+    private final PeerRateLimit repeatedBytes;
+    private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
+    private final TreeMap<Integer, Pushed> pushed = new TreeMap<>();
+    private long executedAtLastStatus;
+
+    /**
+     * The decisions that a peer was sent, and since when.
+     *
+     * @param isPart whether more remain; the next answer then continues even if the peer makes progress
+     */
+    private record Pushed(long upTo, long sinceMicros, boolean isPart) {}
+
+    Fetching(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints) {
         this.state = state;
+        this.leaderChange = leaderChange;
+        this.checkpoints = checkpoints;
+        long periodMicros = state.settings.statusMicros() / 2;
+        this.answers = new PeerRateLimit(1, periodMicros);
+        this.repeatedBytes = new PeerRateLimit(BATCHES_PER_PERIOD * state.settings.batchBytesMax(), periodMicros);
     }
 
-    /** Tells all others where this replica stands, and asks for the batches that keep it from going on. */
-    void ask() {
+    /**
+     * On the status timer: send STATUS to all. If a certified batch is missing, and a SYNC has chosen it or this replica
+     * has made no progress: fetch it from the certificate's signers.
+     */
+    void onStatusTimer() {
         state.broadcast(status());
-        boolean standsStill = state.instances.executed() == executedWhenAsked;
-        executedWhenAsked = state.instances.executed();
-        for (Instance instance : state.instances.behind(state.instances.executed())) {
+        boolean standsStill = state.instances.executed() == executedAtLastStatus;
+        executedAtLastStatus = state.instances.executed();
+        for (Instance instance : state.instances.after(state.instances.executed())) {
             missing(instance)
                     .filter(certificate -> standsStill || instance.chosen().isPresent())
-                    .ifPresent(certificate -> askSigners(instance, certificate));
+                    .ifPresent(this::fetchFromSigners);
         }
     }
 
-    /** Where this replica stands. */
-    Message.Status status() {
+    private Message.Status status() {
         Regencies regencies = state.regencies;
         return new Message.Status(
                 state.membership.id(),
@@ -41,24 +68,188 @@ final class Fetching {
                 state.instances.stableSequence());
     }
 
-    private void askSigners(Instance instance, Certificate certificate) {
+    private void fetchFromSigners(Certificate certificate) {
         for (int signer : certificate.signatures().keySet()) {
-            state.send(signer, new Message.FetchBatch(instance.sequence, certificate.digest()));
+            state.send(signer, new Message.FetchBatch(certificate.sequence(), certificate.digest()));
         }
     }
 
-    /** Whether this is the batch that is asked for. */
-    boolean isMissing(Instance instance, Digest digest) {
-        return missing(instance)
-                .filter(certificate -> certificate.digest().equals(digest))
-                .isPresent();
-    }
-
-    /** A value that this replica is to vote for, or has seen decided, and whose batch it lacks. */
+    /** A certificate whose batch this replica needs and lacks. */
     private Optional<Certificate> missing(Instance instance) {
         return Stream.of(instance.decision(), instance.writes.anyCertificate(state.quorum()), instance.chosen())
                 .flatMap(Optional::stream)
                 .filter(certificate -> instance.batch(certificate.digest()).isEmpty())
                 .findFirst();
+    }
+
+    /** On FETCH, if the batch is here and the peer is within its rate limit: send the batch (rule 9). */
+    void onFetchBatch(int from, Message.FetchBatch message) {
+        Optional<Batch> batch =
+                state.instances.find(message.sequence()).flatMap(instance -> instance.batch(message.digest()));
+        if (state.require(batch.isPresent(), Refusal.BATCH_UNKNOWN)
+                && state.require(maySend(from, batch.orElseThrow()), Refusal.OVER_LIMIT)) {
+            state.send(from, new Message.FoundBatch(message.sequence(), batch.orElseThrow()));
+        }
+    }
+
+    /** On a fetched batch, if a proposal or certificate names its digest: keep it. */
+    void onFoundBatch(Message.FoundBatch message) {
+        Digest digest = message.batch().digest();
+        Optional<Instance> needing = state.instances
+                .find(message.sequence())
+                .filter(instance -> instance.needs(digest)
+                        || missing(instance).map(Certificate::digest).equals(Optional.of(digest)));
+        if (state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
+            needing.orElseThrow().hold(message.batch());
+        }
+    }
+
+    /** On DECIDED from any peer, if its certificate is valid: decide, and keep the batch (rule 4). */
+    void onDecided(Message.Decided message) {
+        Certificate certificate = message.certificate();
+        if (!state.requireOpen(certificate.sequence())
+                || !state.require(certificate.digest().equals(message.batch().digest()), Refusal.MALFORMED)) {
+            return;
+        }
+        Instance instance = state.instances.at(certificate.sequence());
+        if (instance.isDecided() || state.requireValid(certificate, SignedKind.ACCEPT)) {
+            instance.decide(instance.decision().orElse(certificate));
+            if (instance.needs(message.batch().digest())) {
+                instance.hold(message.batch());
+            }
+        }
+    }
+
+    /** On a new link to a peer: send it STATUS, and answer its next STATUS in full. The old link may have lost messages. */
+    void onLinked(int peer) {
+        latest.remove(peer);
+        pushed.remove(peer);
+        answers.forget(peer);
+        state.send(peer, status());
+    }
+
+    /**
+     * On STATUS, if the peer has made no progress since its last one: repeat what it lacks. A busy peer gets no repeats,
+     * because they would only lengthen its queue.
+     */
+    void onStatus(int from, Message.Status status) {
+        if (!state.require(answers.take(from, 1, state.nowMicros), Refusal.OVER_LIMIT)) {
+            return;
+        }
+        Message.Status before = latest.put(from, status);
+        boolean standsStill = before == null || status.executed() <= before.executed();
+        if (status.membership() == state.membership.id()) {
+            repeatLeaderChange(from, status);
+            if (standsStill) {
+                repeatVotes(from, status);
+            }
+        }
+        if (standsStill || isCheckpointOverdue(status)) {
+            repeatCheckpoints(from, status);
+        }
+        if (standsStill || pushedTo(from).isPart()) {
+            repeatDecisions(from, status);
+        }
+    }
+
+    /** The peer still makes progress, but it will stop at the end of its log. */
+    private boolean isCheckpointOverdue(Message.Status status) {
+        return 2 * (status.executed() - status.stable()) >= 3L * state.settings.checkpointInterval();
+    }
+
+    private void repeatLeaderChange(int from, Message.Status status) {
+        Regencies regencies = state.regencies;
+        if (status.stopped() < regencies.stopped() || status.regency() < regencies.stopped()) {
+            regencies.ownStop().ifPresent(stop -> state.send(from, new Message.Stop(stop)));
+        }
+        boolean lacksSync = status.regency() < regencies.installed()
+                || (status.regency() == regencies.installed() && !status.synced());
+        if (lacksSync) {
+            regencies.sync().filter(sync -> maySend(from, sync)).ifPresent(sync -> state.send(from, sync));
+        }
+        if (!regencies.isSynced() && from == regencies.leader()) {
+            leaderChange.sendStopData();
+        }
+    }
+
+    private void repeatVotes(int from, Message.Status status) {
+        for (Instance instance : state.instances.after(status.executed())) {
+            if (!instance.isDecided() && isLate(instance)) {
+                instance.proposal(state.regencies.installed())
+                        .flatMap(Instance.Proposal::signed)
+                        .ifPresent(proposed -> repeatProposal(from, instance, proposed));
+                instance.ownWrite().ifPresent(vote -> state.send(from, new Message.Cast(vote)));
+                instance.ownAccept().ifPresent(vote -> state.send(from, new Message.Cast(vote)));
+            }
+        }
+    }
+
+    /** Whether this replica voted so long ago that its votes should have arrived. */
+    private boolean isLate(Instance instance) {
+        return state.nowMicros - instance.votedMicros() >= state.settings.statusMicros() / 2;
+    }
+
+    /** The leader repeats its batch. The others relay its vote alone, which exposes an equivocating leader. */
+    private void repeatProposal(int to, Instance instance, Vote proposed) {
+        if (!state.leads()) {
+            state.send(to, new Message.Cast(proposed));
+        } else {
+            instance.batch(proposed.digest())
+                    .filter(batch -> maySend(to, batch))
+                    .ifPresent(batch -> state.send(to, new Message.Propose(proposed, batch)));
+        }
+    }
+
+    private void repeatCheckpoints(int from, Message.Status status) {
+        if (status.stable() < state.instances.executed()) {
+            checkpoints.ownVotes().forEach(vote -> state.send(from, new Message.Checkpoint(vote)));
+        }
+        if (status.stable() < state.instances.stableSequence()) {
+            state.instances.stable().ifPresent(stable -> state.send(from, new Message.StableCheckpoint(stable)));
+        }
+    }
+
+    /** Sends decisions up to the end of the peer's log. For later ones the peer needs a state first. */
+    private void repeatDecisions(int from, Message.Status status) {
+        Pushed before = pushedTo(from);
+        long logEnd = status.stable() + state.settings.logLength();
+        long upTo = Math.max(status.executed(), before.upTo());
+        int count = 0;
+        long bytes = 0;
+        boolean isPart = false;
+        for (Instance instance : state.instances.after(upTo)) {
+            Optional<Batch> batch = instance.decidedBatch();
+            boolean isRoom = count < DECISIONS_PER_ANSWER && bytes < state.settings.batchBytesMax();
+            if (batch.isEmpty() || !isRoom || instance.sequence > logEnd) {
+                isPart = batch.isPresent();
+                break;
+            }
+            count++;
+            bytes += weight(batch.get());
+            upTo = instance.sequence;
+            state.send(from, new Message.Decided(instance.decision().orElseThrow(), batch.get()));
+        }
+        pushed.put(from, new Pushed(upTo, before.sinceMicros(), isPart));
+    }
+
+    private Pushed pushedTo(int peer) {
+        Pushed last = pushed.getOrDefault(peer, new Pushed(0, state.nowMicros, false));
+        boolean isLong = state.nowMicros - last.sinceMicros() >= PERIODS_TO_REPEAT * state.settings.statusMicros();
+        return isLong ? new Pushed(0, state.nowMicros, last.isPart()) : last;
+    }
+
+    private boolean maySend(int peer, Batch batch) {
+        return repeatedBytes.take(peer, weight(batch), state.nowMicros);
+    }
+
+    private boolean maySend(int peer, Message.Sync sync) {
+        long bytes =
+                sync.proofs().stream().mapToLong(proof -> proof.body().size()).sum();
+        return repeatedBytes.take(peer, bytes, state.nowMicros);
+    }
+
+    /** An empty batch costs something too. */
+    private static long weight(Batch batch) {
+        return batch.bytes() + 1;
     }
 }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.model.Digest;
 
-/** What a replica knows of one sequence. Only {@link Voting} and {@link Delivery} draw conclusions from it. */
+/** What a replica knows of one sequence. Only {@link Voting}  draws conclusions from it. */
 final class Instance {
     /** A value that the leader of a regency stands for: by its own PROPOSE, or by a SYNC that everybody has computed. */
     record Proposal(long regency, Digest digest, Optional<Vote> signed, Optional<Certificate> certified) {

@@ -106,14 +106,14 @@ final class Instances {
     }
 
     /** Those with higher sequences, ascending; not to be added to meanwhile. */
-    List<Instance> behind(long sequence) {
+    List<Instance> after(long sequence) {
         int place = sequence == Long.MAX_VALUE ? instances.size() : place(sequence + 1);
         return place == instances.size() ? List.of() : instances.subList(place, instances.size());
     }
 
     /** Another membership decides what was not executed yet. */
     void startOver(long membership) {
-        behind(executed).forEach(instance -> instance.startOver(membership));
+        after(executed).forEach(instance -> instance.startOver(membership));
     }
 
     /** The log begins behind the checkpoint from now on. */

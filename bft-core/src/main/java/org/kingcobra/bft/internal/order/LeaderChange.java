@@ -1,28 +1,30 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * From one regency to the next (Sousa and Bessani, EDCC 2012, synchronization phase; rule 5): STOPs until Q replicas
- * ask for it, then a STOPDATA of each to the new leader, whose SYNC shows Q of them to everybody.
+ * STOP, STOPDATA and SYNC: from one regency to the next (rule 5). Sources: Sousa and Bessani, EDCC 2012,
+ * synchronization phase; the proofs are from Castro and Liskov, OSDI 1999, section 4.4.
  */
 final class LeaderChange {
     private final OrderState state;
-    private final LeaderTimeout patience;
-    private final StopDataHandler stopData;
+    private final LeaderTimeout timeout;
 
-    LeaderChange(OrderState state, LeaderTimeout patience, StopDataHandler stopData) {
+    LeaderChange(OrderState state, LeaderTimeout timeout) {
         this.state = state;
-        this.patience = patience;
-        this.stopData = stopData;
+        this.timeout = timeout;
     }
 
-    /** Asks for the regency after the installed one. */
+    /** On a leader timeout or an invalid proposal: ask for the next regency. */
     void suspectLeader() {
-        askFor(state.regencies.installed() + 1);
+        sendStop(state.regencies.installed() + 1);
     }
 
-    /** Somebody is proved to be Byzantine. Who leads is left at once, whatever it proposes meanwhile. */
+    /** On proof against a replica: report it. If that replica leads: ask for the next regency (rule 18). */
     void accuse(Evidence evidence) {
         state.report(evidence);
         if (evidence.accused() == state.regencies.leader()) {
@@ -30,7 +32,8 @@ final class LeaderChange {
         }
     }
 
-    private void askFor(long regency) {
+    /** STOP promises to vote in no lower regency. The log holds the promise before it is sent (rule 10). */
+    private void sendStop(long regency) {
         if (regency <= state.regencies.stopped() || !state.takesPart()) {
             return;
         }
@@ -38,31 +41,189 @@ final class LeaderChange {
         state.regencies.stop(stop);
         state.emit(new Effect.Append(new LogRecord.Stopped(stop)));
         state.broadcast(new Message.Stop(stop));
-        joinAndInstall();
+        join();
+        install();
     }
 
-    /** Somebody asks for a regency. */
-    void asked(Vote stop) {
+    /** On STOP: count it. If the leader itself has sent it: ask for the next regency at once (rule 10). */
+    void onStop(Vote stop) {
+        boolean isStop = stop.kind() == SignedKind.STOP
+                && stop.slot().sequence() == 0
+                && stop.slot().regency() > 0;
+        if (!state.require(isStop, Refusal.MALFORMED) || !state.requireSigned(stop)) {
+            return;
+        }
         Regencies regencies = state.regencies;
         regencies.addStop(stop);
         if (stop.replica() == regencies.leader() && stop.slot().regency() > regencies.installed()) {
-            suspectLeader(); // it may not lead any more, or does not want to (rule 10)
+            suspectLeader();
         }
-        joinAndInstall();
+        join();
+        install();
     }
 
-    /** f+1 who ask are one correct replica at least: it is joined. Q who ask cannot go back: it is installed. */
-    private void joinAndInstall() {
-        Regencies regencies = state.regencies;
-        long joined = regencies.askedForBy(state.membership.size().oneCorrect());
-        if (joined > regencies.installed()) {
-            askFor(joined);
+    /** On f+1 STOPs for a later regency or beyond: send STOP for it too. One of the senders is correct. */
+    private void join() {
+        long regency = state.regencies.askedForBy(state.membership.size().oneCorrect());
+        if (regency > state.regencies.installed()) {
+            sendStop(regency);
         }
-        long asked = regencies.askedForBy(state.quorum());
-        if (asked > regencies.installed() && asked >= regencies.stopped()) {
-            state.install(asked);
-            patience.startOver(state.nowMicros);
-            stopData.tell();
+    }
+
+    /** On Q STOPs for a later regency or beyond: install it, and send STOPDATA to its leader. */
+    private void install() {
+        long regency = state.regencies.askedForBy(state.quorum());
+        if (regency > state.regencies.installed() && regency >= state.regencies.stopped()) {
+            state.install(regency);
+            timeout.startOver(state.nowMicros);
+            sendStopData();
+        }
+    }
+
+    /** STOPDATA proves how far this replica has executed, and lists its decisions and locks after that. */
+    void sendStopData() {
+        if (!state.takesPart()) {
+            return;
+        }
+        ByteString body = MessageCodec.encode(ownStopData());
+        SignedStopData own = new SignedStopData(state.sign(SignedKind.STOP_DATA, state.slot(0), Digest.of(body)), body);
+        if (state.leads()) {
+            onStopData(own);
+        } else {
+            state.send(state.regencies.leader(), new Message.StopData(own));
+        }
+    }
+
+    private StopDataBody ownStopData() {
+        Instances instances = state.instances;
+        List<Certificate> executed = new ArrayList<>();
+        List<Certificate> undecided = new ArrayList<>();
+        for (Instance instance : instances.after(instances.executed() - state.settings.window())) {
+            if (instance.sequence <= instances.executed()) {
+                instance.decision().ifPresent(executed::add);
+            } else {
+                // A decision of a later membership would make the STOPDATA invalid.
+                instance.decision()
+                        .or(instance::lock)
+                        .filter(known -> known.slot().membership() == state.membership.id())
+                        .ifPresent(undecided::add);
+            }
+        }
+        return new StopDataBody(instances.stable(), executed, undecided);
+    }
+
+    /** On STOPDATA, if this replica is to start the regency: verify and keep it. On the Q-th valid one: send SYNC. */
+    void onStopData(SignedStopData data) {
+        Regencies regencies = state.regencies;
+        if (!state.require(data.vote().slot().equals(state.slot(0)), Refusal.OTHER_REGENCY)
+                || !state.require(isAwaited(data), Refusal.NOT_NEEDED)
+                || !state.require(data.isSigned(state.membership, state.slot(0)), Refusal.INVALID_SIGNATURE)) {
+            return;
+        }
+        regencies.heard(data.replica()); // A body may hold a thousand signatures, so each sender has one try.
+        Optional<StopDataBody> body =
+                read(data).filter(read -> read.provesBeyond(regencies.executedByOthers(), state.membership));
+        if (state.require(body.isPresent(), Refusal.INVALID_PROOF)) {
+            regencies.addStopData(data, body.orElseThrow().executedSequence());
+            List<SignedStopData> proofs = regencies.stopData();
+            if (proofs.size() >= state.quorum()) {
+                sendSync(proofs);
+            }
+        }
+    }
+
+    private boolean isAwaited(SignedStopData data) {
+        Regencies regencies = state.regencies;
+        return !regencies.isSynced()
+                && regencies.stopped() <= regencies.installed()
+                && state.leads()
+                && regencies.mayLead()
+                && !regencies.hasHeard(data.replica());
+    }
+
+    /** The body, if it proves how far its sender has executed. Certificates after that are not verified yet. */
+    private Optional<StopDataBody> read(SignedStopData data) {
+        return MessageCodec.decodeStopData(data.body())
+                .filter(body -> body.provesPast(state.membership, state.settings));
+    }
+
+    private void sendSync(List<SignedStopData> proofs) {
+        Message.Sync sync =
+                new Message.Sync(state.sign(SignedKind.SYNC, state.slot(0), Message.Sync.digest(proofs)), proofs);
+        state.beginToLead();
+        state.broadcast(sync);
+        onSync(sync);
+    }
+
+    /**
+     * On SYNC, if its leader has signed Q valid STOPDATAs and this replica has asked for no later regency: compute the
+     * {@link SyncChoice} and start the regency with it.
+     */
+    void onSync(Message.Sync sync) {
+        Regencies regencies = state.regencies;
+        long regency = sync.slot().regency();
+        boolean isNews = regency > regencies.installed() || (regency == regencies.installed() && !regencies.isSynced());
+        if (!state.require(isNews && regency >= regencies.stopped(), Refusal.OTHER_REGENCY) || !isWellFormed(sync)) {
+            return;
+        }
+        List<StopDataBody> bodies = validBodies(sync.proofs());
+        if (!state.require(bodies.size() == sync.proofs().size(), Refusal.INVALID_PROOF)) {
+            return;
+        }
+        if (regency > regencies.installed()) {
+            state.install(regency);
+            timeout.startOver(state.nowMicros);
+        }
+        SyncChoice choice = SyncChoice.of(bodies);
+        regencies.start(sync, choice);
+        state.enter();
+        bodies.forEach(this::adopt);
+        choice.values().forEach(this::choose);
+    }
+
+    private boolean isWellFormed(Message.Sync sync) {
+        Vote vote = sync.vote();
+        long distinct =
+                sync.proofs().stream().map(SignedStopData::replica).distinct().count();
+        boolean isIntact = vote.kind() == SignedKind.SYNC
+                && vote.slot().sequence() == 0
+                && vote.digest().equals(Message.Sync.digest(sync.proofs()));
+        return state.require(isIntact, Refusal.MALFORMED)
+                && state.require(distinct == sync.proofs().size() && distinct >= state.quorum(), Refusal.INVALID_PROOF)
+                && state.requireSigned(vote)
+                && state.require(
+                        vote.replica() == state.membership.leader(vote.slot().regency()), Refusal.NOT_THE_LEADER)
+                && state.require(
+                        sync.proofs().stream().allMatch(proof -> proof.isSigned(state.membership, sync.slot())),
+                        Refusal.INVALID_PROOF);
+    }
+
+    private List<StopDataBody> validBodies(List<SignedStopData> proofs) {
+        List<StopDataBody> bodies = new ArrayList<>();
+        proofs.forEach(proof -> read(proof).ifPresent(bodies::add));
+        long executed = SyncChoice.executedBy(bodies);
+        bodies.removeIf(body -> !body.provesBeyond(executed, state.membership));
+        return bodies;
+    }
+
+    /** Takes over the decisions that a STOPDATA proves. Its sender may be the only one who holds their certificates. */
+    private void adopt(StopDataBody body) {
+        for (Certificate decision : body.executed()) {
+            if (state.instances.isOpen(decision.sequence())) {
+                state.instances.at(decision.sequence()).decide(decision);
+            }
+        }
+        body.stable()
+                .filter(checkpoint -> checkpoint.sequence() > state.instances.executed())
+                .ifPresent(checkpoint -> state.emit(new Effect.Behind(checkpoint)));
+    }
+
+    /** A chosen value is the regency's proposal. A replica whose log ends before it fetches the decision later. */
+    private void choose(long sequence, Optional<Certificate> certified) {
+        if (state.instances.isOpen(sequence)) {
+            Instance instance = state.instances.at(sequence);
+            instance.propose(Instance.Proposal.bySync(state.regencies.installed(), certified));
+            certified.filter(known -> known.kind() == SignedKind.ACCEPT).ifPresent(instance::decide);
         }
     }
 }

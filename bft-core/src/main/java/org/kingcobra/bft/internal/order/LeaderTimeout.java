@@ -25,7 +25,7 @@ final class LeaderTimeout {
         sinceMicros = nowMicros;
     }
 
-    void inVain() {
+    void backOff() {
         doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
     }
 
@@ -33,7 +33,7 @@ final class LeaderTimeout {
      * A stable checkpoint: the group gets on, unless something has waited since before the regency began, or before patience was last
      * shortened. A liar who orders whatever else, quickly, would keep it too short for those who lead after him.
      */
-    void rewarded(OptionalLong waitingSinceMicros, long nowMicros) {
+    void recover(OptionalLong waitingSinceMicros, long nowMicros) {
         long oldestMicros = waitingSinceMicros.orElse(Long.MAX_VALUE);
         boolean willLessDo = nowMicros - oldestMicros < timeoutMicros() / 2
                 || nowMicros - sinceMicros >= TIMEOUTS_BEFORE_A_TRY * timeoutMicros();

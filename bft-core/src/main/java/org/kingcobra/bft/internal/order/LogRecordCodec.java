@@ -28,20 +28,20 @@ public final class LogRecordCodec {
         return switch (entry.getRecordCase()) {
             case WROTE ->
                 new LogRecord.Wrote(
-                        Parts.vote(entry.getWrote().getWrite()),
-                        Parts.batch(entry.getWrote().getBatch()));
+                        WireParts.vote(entry.getWrote().getWrite()),
+                        WireParts.batch(entry.getWrote().getBatch()));
             case ACCEPTED ->
                 new LogRecord.Accepted(
-                        Parts.vote(entry.getAccepted().getAccept()),
-                        Parts.certificate(entry.getAccepted().getLock()));
-            case STOPPED -> new LogRecord.Stopped(Parts.vote(entry.getStopped()));
-            case LED -> new LogRecord.Led(Parts.slot(entry.getLed()));
-            case ENTERED -> new LogRecord.Entered(Parts.slot(entry.getEntered()));
+                        WireParts.vote(entry.getAccepted().getAccept()),
+                        WireParts.certificate(entry.getAccepted().getLock()));
+            case STOPPED -> new LogRecord.Stopped(WireParts.vote(entry.getStopped()));
+            case LED -> new LogRecord.Led(WireParts.slot(entry.getLed()));
+            case ENTERED -> new LogRecord.Entered(WireParts.slot(entry.getEntered()));
             case DECIDED ->
                 new LogRecord.Decided(
-                        Parts.certificate(entry.getDecided().getCertificate()),
+                        WireParts.certificate(entry.getDecided().getCertificate()),
                         entry.getDecided().hasBatch()
-                                ? Optional.of(Parts.batch(entry.getDecided().getBatch()))
+                                ? Optional.of(WireParts.batch(entry.getDecided().getBatch()))
                                 : Optional.empty());
             case RECORD_NOT_SET -> throw new IllegalArgumentException("expected a record of the log");
         };
@@ -53,36 +53,36 @@ public final class LogRecordCodec {
         @Override
         public LogRecordProto.Builder wrote(LogRecord.Wrote entry) {
             return encoded.setWrote(WroteProto.newBuilder()
-                    .setWrite(Parts.encode(entry.write()))
-                    .setBatch(Parts.encode(entry.batch())));
+                    .setWrite(WireParts.encode(entry.write()))
+                    .setBatch(WireParts.encode(entry.batch())));
         }
 
         @Override
         public LogRecordProto.Builder accepted(LogRecord.Accepted entry) {
             return encoded.setAccepted(AcceptedProto.newBuilder()
-                    .setAccept(Parts.encode(entry.accept()))
-                    .setLock(Parts.encode(entry.lock())));
+                    .setAccept(WireParts.encode(entry.accept()))
+                    .setLock(WireParts.encode(entry.lock())));
         }
 
         @Override
         public LogRecordProto.Builder stopped(LogRecord.Stopped entry) {
-            return encoded.setStopped(Parts.encode(entry.stop()));
+            return encoded.setStopped(WireParts.encode(entry.stop()));
         }
 
         @Override
         public LogRecordProto.Builder led(LogRecord.Led entry) {
-            return encoded.setLed(Parts.encode(entry.regency()));
+            return encoded.setLed(WireParts.encode(entry.regency()));
         }
 
         @Override
         public LogRecordProto.Builder entered(LogRecord.Entered entry) {
-            return encoded.setEntered(Parts.encode(entry.regency()));
+            return encoded.setEntered(WireParts.encode(entry.regency()));
         }
 
         @Override
         public LogRecordProto.Builder decided(LogRecord.Decided entry) {
-            DecidedProto.Builder decided = DecidedProto.newBuilder().setCertificate(Parts.encode(entry.decision()));
-            entry.batch().ifPresent(batch -> decided.setBatch(Parts.encode(batch)));
+            DecidedProto.Builder decided = DecidedProto.newBuilder().setCertificate(WireParts.encode(entry.decision()));
+            entry.batch().ifPresent(batch -> decided.setBatch(WireParts.encode(batch)));
             return encoded.setDecided(decided);
         }
     }

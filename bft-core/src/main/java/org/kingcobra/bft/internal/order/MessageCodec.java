@@ -6,9 +6,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.wire.DecidedProto;
+import org.kingcobra.bft.internal.wire.FetchBatchProto;
+import org.kingcobra.bft.internal.wire.FoundBatchProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
+import org.kingcobra.bft.internal.wire.ProposeProto;
 import org.kingcobra.bft.internal.wire.StatusProto;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
+import org.kingcobra.bft.internal.wire.SyncProto;
 import org.kingcobra.bft.model.Digest;
 
 /** Messages as bytes. Decoding is total: a message, or nothing. */
@@ -16,7 +21,7 @@ public final class MessageCodec {
     private MessageCodec() {}
 
     public static ByteString encode(Message message) {
-        MessageEncoder encoder = new MessageEncoder();
+        Encoder encoder = new Encoder();
         message.visit(encoder);
         return encoder.bytes();
     }
@@ -35,18 +40,18 @@ public final class MessageCodec {
         return switch (message.getMessageCase()) {
             case PROPOSE ->
                 new Message.Propose(
-                        Parts.vote(message.getPropose().getVote()),
-                        Parts.batch(message.getPropose().getBatch()));
-            case CAST -> new Message.Cast(Parts.vote(message.getCast()));
-            case STOP -> new Message.Stop(Parts.vote(message.getStop()));
-            case STOP_DATA -> new Message.StopData(Parts.stopData(message.getStopData()));
+                        WireParts.vote(message.getPropose().getVote()),
+                        WireParts.batch(message.getPropose().getBatch()));
+            case CAST -> new Message.Cast(WireParts.vote(message.getCast()));
+            case STOP -> new Message.Stop(WireParts.vote(message.getStop()));
+            case STOP_DATA -> new Message.StopData(WireParts.stopData(message.getStopData()));
             case SYNC ->
                 new Message.Sync(
-                        Parts.vote(message.getSync().getVote()),
+                        WireParts.vote(message.getSync().getVote()),
                         message.getSync().getProofsList().stream()
-                                .map(Parts::stopData)
+                                .map(WireParts::stopData)
                                 .toList());
-            case CHECKPOINT -> new Message.Checkpoint(Parts.vote(message.getCheckpoint()));
+            case CHECKPOINT -> new Message.Checkpoint(WireParts.vote(message.getCheckpoint()));
             case STATUS -> status(message.getStatus());
             case FORWARD -> new Message.Forward(message.getForward());
             case FETCH_BATCH ->
@@ -56,12 +61,13 @@ public final class MessageCodec {
             case FOUND_BATCH ->
                 new Message.FoundBatch(
                         message.getFoundBatch().getSequence(),
-                        Parts.batch(message.getFoundBatch().getBatch()));
+                        WireParts.batch(message.getFoundBatch().getBatch()));
             case DECIDED ->
                 new Message.Decided(
-                        Parts.certificate(message.getDecided().getCertificate()),
-                        Parts.batch(message.getDecided().getBatch()));
-            case STABLE_CHECKPOINT -> new Message.StableCheckpoint(Parts.certificate(message.getStableCheckpoint()));
+                        WireParts.certificate(message.getDecided().getCertificate()),
+                        WireParts.batch(message.getDecided().getBatch()));
+            case STABLE_CHECKPOINT ->
+                new Message.StableCheckpoint(WireParts.certificate(message.getStableCheckpoint()));
             case MESSAGE_NOT_SET -> throw new IllegalArgumentException("expected a message of the ordering protocol");
         };
     }
@@ -78,9 +84,9 @@ public final class MessageCodec {
 
     static ByteString encode(StopDataBody body) {
         StopDataBodyProto.Builder encoded = StopDataBodyProto.newBuilder();
-        body.stable().ifPresent(stable -> encoded.setStable(Parts.encode(stable)));
-        body.executed().forEach(decision -> encoded.addExecuted(Parts.encode(decision)));
-        body.undecided().forEach(known -> encoded.addUndecided(Parts.encode(known)));
+        body.stable().ifPresent(stable -> encoded.setStable(WireParts.encode(stable)));
+        body.executed().forEach(decision -> encoded.addExecuted(WireParts.encode(decision)));
+        body.undecided().forEach(known -> encoded.addUndecided(WireParts.encode(known)));
         return encoded.build().toByteString();
     }
 
@@ -88,15 +94,100 @@ public final class MessageCodec {
         try {
             StopDataBodyProto body = StopDataBodyProto.parseFrom(bytes);
             List<Certificate> executed =
-                    body.getExecutedList().stream().map(Parts::certificate).toList();
+                    body.getExecutedList().stream().map(WireParts::certificate).toList();
             List<Certificate> undecided =
-                    body.getUndecidedList().stream().map(Parts::certificate).toList();
+                    body.getUndecidedList().stream().map(WireParts::certificate).toList();
             Optional<Certificate> stable =
-                    body.hasStable() ? Optional.of(Parts.certificate(body.getStable())) : Optional.empty();
+                    body.hasStable() ? Optional.of(WireParts.certificate(body.getStable())) : Optional.empty();
             StopDataBody decoded = new StopDataBody(stable, executed, undecided);
             return Optional.of(decoded).filter(known -> encode(known).equals(bytes)); // else it might hold anything
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
+        }
+    }
+
+    /** The half of {@link MessageCodec} that encodes: visits one message. */
+    static final class Encoder implements Message.Visitor {
+        private final OrderMessage.Builder encoded = OrderMessage.newBuilder();
+
+        ByteString bytes() {
+            return encoded.build().toByteString();
+        }
+
+        @Override
+        public void propose(Message.Propose message) {
+            encoded.setPropose(ProposeProto.newBuilder()
+                    .setVote(WireParts.encode(message.vote()))
+                    .setBatch(WireParts.encode(message.batch())));
+        }
+
+        @Override
+        public void cast(Message.Cast message) {
+            encoded.setCast(WireParts.encode(message.vote()));
+        }
+
+        @Override
+        public void stop(Message.Stop message) {
+            encoded.setStop(WireParts.encode(message.vote()));
+        }
+
+        @Override
+        public void stopData(Message.StopData message) {
+            encoded.setStopData(WireParts.encode(message.data()));
+        }
+
+        @Override
+        public void sync(Message.Sync message) {
+            SyncProto.Builder sync = SyncProto.newBuilder().setVote(WireParts.encode(message.vote()));
+            message.proofs().forEach(proof -> sync.addProofs(WireParts.encode(proof)));
+            encoded.setSync(sync);
+        }
+
+        @Override
+        public void checkpoint(Message.Checkpoint message) {
+            encoded.setCheckpoint(WireParts.encode(message.vote()));
+        }
+
+        @Override
+        public void status(Message.Status message) {
+            encoded.setStatus(StatusProto.newBuilder()
+                    .setMembership(message.membership())
+                    .setRegency(message.regency())
+                    .setSynced(message.synced())
+                    .setStopped(message.stopped())
+                    .setExecuted(message.executed())
+                    .setStable(message.stable()));
+        }
+
+        @Override
+        public void forward(Message.Forward message) {
+            encoded.setForward(message.envelope());
+        }
+
+        @Override
+        public void fetchBatch(Message.FetchBatch message) {
+            encoded.setFetchBatch(FetchBatchProto.newBuilder()
+                    .setSequence(message.sequence())
+                    .setDigest(message.digest().bytes()));
+        }
+
+        @Override
+        public void foundBatch(Message.FoundBatch message) {
+            encoded.setFoundBatch(FoundBatchProto.newBuilder()
+                    .setSequence(message.sequence())
+                    .setBatch(WireParts.encode(message.batch())));
+        }
+
+        @Override
+        public void decided(Message.Decided message) {
+            encoded.setDecided(DecidedProto.newBuilder()
+                    .setCertificate(WireParts.encode(message.certificate()))
+                    .setBatch(WireParts.encode(message.batch())));
+        }
+
+        @Override
+        public void stableCheckpoint(Message.StableCheckpoint message) {
+            encoded.setStableCheckpoint(WireParts.encode(message.certificate()));
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.internal.order.PastVotes.RecalledVotes;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
@@ -32,6 +33,7 @@ final class OrderState {
     private final TreeSet<Integer> accused = new TreeSet<>();
     private List<Effect> effects = new ArrayList<>();
     long nowMicros;
+    Optional<Refusal> refusal = Optional.empty();
 
     OrderState(Replica replica, OrderSettings settings, Validation validation, Incarnation life) {
         this.me = replica.seat();
@@ -109,7 +111,7 @@ final class OrderState {
             return Optional.empty();
         }
         long accepted = instances.executed();
-        for (Instance instance : instances.behind(accepted)) {
+        for (Instance instance : instances.after(accepted)) {
             accepted = instance.ownAccept().isPresent() ? instance.sequence : accepted;
         }
         return Optional.of(new ReadMark(membership.id(), accepted, instances.executed()));
@@ -118,7 +120,7 @@ final class OrderState {
     /** Since when there is something to be ordered: the oldest envelope, a vote that has come to nothing yet, or the rest of a membership that is to end. */
     OptionalLong waitingSinceMicros() {
         long since = pool.oldestMicros().orElse(Long.MAX_VALUE);
-        for (Instance instance : instances.behind(instances.executed())) {
+        for (Instance instance : instances.after(instances.executed())) {
             since = instance.isVotedOn() ? Math.min(since, instance.votedMicros()) : since;
         }
         since = nextSeats.isPresent() ? Math.min(since, changeSinceMicros) : since;
@@ -169,9 +171,27 @@ final class OrderState {
                 .ifPresent(first -> firstSequences.headMap(first).clear());
     }
 
-    /** The certificate holds, whichever membership it is of. */
-    boolean verifies(Certificate certificate, SignedKind kind) {
-        return certificate.isValid(membership.numbered(certificate.slot().membership()), kind);
+    /** Returns the condition. If it is false, the current message is refused for this reason. */
+    boolean require(boolean condition, Refusal otherwise) {
+        if (!condition && refusal.isEmpty()) {
+            refusal = Optional.of(otherwise);
+        }
+        return condition;
+    }
+
+    boolean requireOpen(long sequence) {
+        return require(instances.isOpen(sequence), Refusal.OUTSIDE_THE_LOG);
+    }
+
+    boolean requireSigned(Vote vote) {
+        return require(vote.slot().membership() == membership.id(), Refusal.OTHER_REGENCY)
+                && require(membership.verifies(vote), Refusal.INVALID_SIGNATURE);
+    }
+
+    /** The certificate may be of any membership. */
+    boolean requireValid(Certificate certificate, SignedKind kind) {
+        return require(
+                certificate.isValid(membership.numbered(certificate.slot().membership()), kind), Refusal.INVALID_PROOF);
     }
 
     Vote sign(SignedKind kind, Slot slot, Digest digest) {
@@ -188,11 +208,6 @@ final class OrderState {
         if (regencies.beginToLead()) {
             emit(new Effect.Append(new LogRecord.Led(slot(0))));
         }
-    }
-
-    /** What a STOPDATA says, if it is proved how far its sender has executed; what it knows beyond is to be verified yet. */
-    Optional<StopDataBody> read(SignedStopData data) {
-        return MessageCodec.decodeStopData(data.body()).filter(body -> body.provesPast(membership, settings));
     }
 
     /** A later regency is the current one from now on; it starts with its SYNC. */

@@ -10,26 +10,29 @@ import java.util.Optional;
  */
 public final class OrderingReplica {
     private final OrderState state;
-    private final LeaderTimeout patience;
+    private final LeaderTimeout timeout;
     private final Timers timers;
-    private final MessageHandlers handlers;
+    private final Admitting admitting;
+    private final LeaderChange leaderChange;
+    private final Checkpoints checkpoints;
     private final Fetching fetching;
     private final Voting voting;
-    private final Proposer proposer;
+    private final Proposing proposing;
     private final EventHandlers eventHandlers = new EventHandlers();
-    private Slot proposingIn;
+
     private boolean isAwake;
 
     /** A replica with what it brings along. */
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation life) {
         state = new OrderState(replica, settings, validation, life);
-        proposingIn = state.slot(0);
-        patience = new LeaderTimeout(settings);
-        fetching = new Fetching(state);
-        handlers = new MessageHandlers(state, patience, fetching);
-        voting = new Voting(state, handlers.leaderChange, new Delivery(state));
-        proposer = new Proposer(state, voting);
-        timers = new Timers(state, patience, handlers.leaderChange, fetching);
+        timeout = new LeaderTimeout(settings);
+        admitting = new Admitting(state);
+        leaderChange = new LeaderChange(state, timeout);
+        voting = new Voting(state, leaderChange);
+        proposing = new Proposing(state, voting, leaderChange);
+        checkpoints = new Checkpoints(state, timeout);
+        fetching = new Fetching(state, leaderChange, checkpoints);
+        timers = new Timers(state, timeout, leaderChange, fetching);
     }
 
     /**
@@ -46,7 +49,12 @@ public final class OrderingReplica {
     /** A client brings an envelope. Nothing follows from that but an answer, until the leader's turn comes. */
     public Admission submit(ByteString envelope, long nowMicros) {
         beginAt(nowMicros);
-        return handlers.forwards.submit(envelope);
+        return admitting.onRequest(envelope);
+    }
+
+    /** Why the message of the last {@link Event.Received} was not used. Empty if it was. */
+    public Optional<Refusal> refusal() {
+        return state.refusal;
     }
 
     private void beginAt(long nowMicros) {
@@ -59,20 +67,13 @@ public final class OrderingReplica {
     /** Before anything else in this run: a leader that led in an earlier one steps down (rule 10). */
     private void wakeUp() {
         isAwake = true;
-        patience.startOver(state.nowMicros);
+        timeout.startOver(state.nowMicros);
         stepDownIfLedBefore();
     }
 
     private void stepDownIfLedBefore() {
         if (state.leads() && !state.regencies.mayLead()) {
-            handlers.leaderChange.suspectLeader();
-        }
-    }
-
-    private void startOverInNewRegency() {
-        if (!proposingIn.equals(state.slot(0))) {
-            proposingIn = state.slot(0);
-            proposer.startOver();
+            leaderChange.suspectLeader();
         }
     }
 
@@ -100,9 +101,9 @@ public final class OrderingReplica {
         done.nextSeats().ifPresent(state::follow);
         if (state.moveOn()) {
             timers.mayRejoin(); // whoever has executed a change knows what it says, however this life began
-            patience.startOver(state.nowMicros);
+            timeout.startOver(state.nowMicros);
             stepDownIfLedBefore();
-            handlers.checkpoints.signWhatIsNotStable();
+            checkpoints.signWhatIsNotStable();
         }
     }
 
@@ -115,8 +116,8 @@ public final class OrderingReplica {
             state.settle(done.seats(), done.nextSeats());
             state.pool.forgetSpent(state.validation);
             state.pool.startOver(); // what this replica proposed may have found no room
-            patience.startOver(state.nowMicros);
-            handlers.checkpoints.restored(checkpoint);
+            timeout.startOver(state.nowMicros);
+            checkpoints.onRestored(checkpoint);
             stepDownIfLedBefore();
         }
     }
@@ -185,15 +186,11 @@ public final class OrderingReplica {
         return state.takesPart();
     }
 
-    private void propose() {
-        startOverInNewRegency();
-        proposer.proposeWhatWaits();
-    }
-
     private final class EventHandlers implements Event.Visitor {
         @Override
         public void received(Event.Received event) {
-            handlers.handle(event.from(), event.message());
+            state.refusal = Optional.empty();
+            event.message().visit(new MessagesFrom(event.from()));
             voting.advanceAll();
         }
 
@@ -205,7 +202,7 @@ public final class OrderingReplica {
 
         @Override
         public void reached(Event.Reached event) {
-            handlers.checkpoints.reached(event.sequence(), event.state());
+            checkpoints.onReached(event.sequence(), event.state());
         }
 
         @Override
@@ -219,17 +216,15 @@ public final class OrderingReplica {
             timers.mayRejoin();
         }
 
-        /** What the other has said over the last link may be lost as well: it hears where this replica stands. */
         @Override
         public void linked(Event.Linked event) {
-            handlers.statuses.linked(event.peer());
-            state.send(event.peer(), fetching.status());
+            fetching.onLinked(event.peer());
         }
 
         /** All that has come was voted on when it came. */
         @Override
         public void settled(Event.Settled event) {
-            propose();
+            proposing.proposePending();
         }
 
         /** Also for shells that never say that nothing waits. */
@@ -237,7 +232,80 @@ public final class OrderingReplica {
         public void tick(Event.Tick event) {
             timers.tick();
             voting.advanceAll();
-            propose();
+            proposing.proposePending();
+        }
+    }
+
+    /** The index of the protocol: the rule that each message triggers. */
+    private final class MessagesFrom implements Message.Visitor {
+        private final int from;
+
+        MessagesFrom(int from) {
+            this.from = from;
+        }
+
+        @Override
+        public void forward(Message.Forward message) {
+            admitting.onForward(from, message.envelope());
+        }
+
+        @Override
+        public void propose(Message.Propose message) {
+            proposing.onPropose(message);
+        }
+
+        @Override
+        public void cast(Message.Cast message) {
+            if (message.vote().kind() == SignedKind.PROPOSE) {
+                proposing.onRelayedProposal(message.vote());
+            } else {
+                voting.onVote(from, message.vote());
+            }
+        }
+
+        @Override
+        public void stop(Message.Stop message) {
+            leaderChange.onStop(message.vote());
+        }
+
+        @Override
+        public void stopData(Message.StopData message) {
+            leaderChange.onStopData(message.data());
+        }
+
+        @Override
+        public void sync(Message.Sync message) {
+            leaderChange.onSync(message);
+        }
+
+        @Override
+        public void checkpoint(Message.Checkpoint message) {
+            checkpoints.onCheckpoint(message.vote());
+        }
+
+        @Override
+        public void stableCheckpoint(Message.StableCheckpoint message) {
+            checkpoints.onStableCheckpoint(message.certificate());
+        }
+
+        @Override
+        public void status(Message.Status message) {
+            fetching.onStatus(from, message);
+        }
+
+        @Override
+        public void fetchBatch(Message.FetchBatch message) {
+            fetching.onFetchBatch(from, message);
+        }
+
+        @Override
+        public void foundBatch(Message.FoundBatch message) {
+            fetching.onFoundBatch(message);
+        }
+
+        @Override
+        public void decided(Message.Decided message) {
+            fetching.onDecided(message);
         }
     }
 }

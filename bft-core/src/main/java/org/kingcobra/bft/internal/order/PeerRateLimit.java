@@ -1,33 +1,38 @@
 package org.kingcobra.bft.internal.order;
 
-/** How much a peer is given of batches and SYNCs that it has missed: only so much in a while. */
-final class PeerRateLimit {
-    /** What one peer is given in half a status period, in batches as large as they may be: it needs no more to keep up. */
-    private static final int BATCHES_PER_PERIOD = 2;
+import java.util.TreeMap;
 
-    private final OrderState state;
-    private final Allowance allowance;
-
-    PeerRateLimit(OrderState state) {
-        this.state = state;
-        this.allowance = new Allowance(
-                (long) BATCHES_PER_PERIOD * state.settings.batchBytesMax(), state.settings.statusMicros() / 2);
+/** How much a peer is given in answers in a period, so that nobody keeps a replica busy with them. */
+public final class PeerRateLimit {
+    private static final class Spent {
+        long sinceMicros;
+        long amount;
     }
 
-    /** Whether a peer is given a batch once more. */
-    boolean mayGive(int peer, Batch batch) {
-        return allowance.take(peer, weight(batch), state.nowMicros);
+    private final long amountMax;
+    private final long periodMicros;
+    private final TreeMap<Integer, Spent> byPeer = new TreeMap<>();
+
+    public PeerRateLimit(long amountMax, long periodMicros) {
+        this.amountMax = amountMax;
+        this.periodMicros = periodMicros;
     }
 
-    /** As {@link #mayGive(int, Batch)}, of what started the regency. */
-    boolean mayGive(int peer, Message.Sync sync) {
-        long bytes =
-                sync.proofs().stream().mapToLong(proof -> proof.body().size()).sum();
-        return allowance.take(peer, bytes, state.nowMicros);
+    /** The peer begins anew. */
+    void forget(int peer) {
+        byPeer.remove(peer);
     }
 
-    /** Of an answer: an empty batch is an answer, too. */
-    static long weight(Batch batch) {
-        return batch.bytes() + 1;
+    /** Whether an answer is due to the peer: as long as those before it were less than it is allowed. */
+    public boolean take(int peer, long amount, long nowMicros) {
+        Spent spent = byPeer.get(peer);
+        if (spent == null || nowMicros - spent.sinceMicros >= periodMicros) {
+            spent = new Spent();
+            spent.sinceMicros = nowMicros;
+            byPeer.put(peer, spent);
+        }
+        boolean isDue = spent.amount < amountMax;
+        spent.amount += isDue ? amount : 0;
+        return isDue;
     }
 }

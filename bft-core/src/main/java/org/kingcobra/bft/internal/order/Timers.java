@@ -6,14 +6,14 @@ import java.util.OptionalLong;
 /** What happens because time passes: a late leader is suspected, an envelope forwarded to it, STATUS told (rule 7). */
 final class Timers {
     private final OrderState state;
-    private final LeaderTimeout patience;
+    private final LeaderTimeout timeout;
     private final LeaderChange leaderChange;
     private final Fetching fetching;
     private boolean mayRejoin;
 
-    Timers(OrderState state, LeaderTimeout patience, LeaderChange leaderChange, Fetching fetching) {
+    Timers(OrderState state, LeaderTimeout timeout, LeaderChange leaderChange, Fetching fetching) {
         this.state = state;
-        this.patience = patience;
+        this.timeout = timeout;
         this.leaderChange = leaderChange;
         this.fetching = fetching;
     }
@@ -28,13 +28,13 @@ final class Timers {
             state.pool.forgetSpent(state.validation); // nobody is to blame where there is nothing left to do
         }
         if (isLeaderLate()) {
-            patience.inVain();
+            timeout.backOff();
             leaderChange.suspectLeader();
         }
         forwardWhatIsLate();
-        if (state.nowMicros >= patience.tellAtMicros(isBusy(state.waitingSinceMicros()))) {
-            patience.told(state.nowMicros);
-            fetching.ask();
+        if (state.nowMicros >= timeout.tellAtMicros(isBusy(state.waitingSinceMicros()))) {
+            timeout.told(state.nowMicros);
+            fetching.onStatusTimer();
             askForSeat();
         }
     }
@@ -42,21 +42,21 @@ final class Timers {
     long nextWakeMicros() {
         OptionalLong waiting = state.waitingSinceMicros();
         return Math.min(
-                patience.tellAtMicros(isBusy(waiting)), Math.min(nextSuspicionMicros(waiting), nextForwardMicros()));
+                timeout.tellAtMicros(isBusy(waiting)), Math.min(nextSuspicionMicros(waiting), nextForwardMicros()));
     }
 
     private long nextSuspicionMicros(OptionalLong waiting) {
         if (!mayStop()) {
             return Long.MAX_VALUE;
         } else if (!state.regencies.isSynced()) {
-            return patience.startByMicros();
+            return timeout.startByMicros();
         }
-        return waiting.isPresent() ? patience.suspectAtMicros(waiting.getAsLong()) : Long.MAX_VALUE;
+        return waiting.isPresent() ? timeout.suspectAtMicros(waiting.getAsLong()) : Long.MAX_VALUE;
     }
 
     private long nextForwardMicros() {
         OptionalLong oldest = mayForward() ? state.pool.oldestNotForwardedMicros() : OptionalLong.empty();
-        return oldest.isPresent() ? patience.forwardAtMicros(oldest.getAsLong()) : Long.MAX_VALUE;
+        return oldest.isPresent() ? timeout.forwardAtMicros(oldest.getAsLong()) : Long.MAX_VALUE;
     }
 
     /** Also who votes no more in the regency: the others may go on in it. */
@@ -68,7 +68,7 @@ final class Timers {
         return waiting.isPresent()
                 || !state.isSeated()
                 || !state.regencies.isActive()
-                || !state.instances.behind(state.instances.executed()).isEmpty();
+                || !state.instances.after(state.instances.executed()).isEmpty();
     }
 
     /** Whether it may suspect the leader, and has not done so yet. */
@@ -80,10 +80,10 @@ final class Timers {
         if (!mayStop()) {
             return false;
         } else if (!state.regencies.isSynced()) {
-            return state.nowMicros >= patience.startByMicros();
+            return state.nowMicros >= timeout.startByMicros();
         }
         OptionalLong waiting = state.waitingSinceMicros();
-        return waiting.isPresent() && state.nowMicros >= patience.suspectAtMicros(waiting.getAsLong());
+        return waiting.isPresent() && state.nowMicros >= timeout.suspectAtMicros(waiting.getAsLong());
     }
 
     private void askForSeat() {
@@ -96,7 +96,7 @@ final class Timers {
     private void forwardWhatIsLate() {
         if (mayForward()) {
             for (ByteString envelope :
-                    state.pool.toForward(since -> patience.forwardAtMicros(since) <= state.nowMicros)) {
+                    state.pool.toForward(since -> timeout.forwardAtMicros(since) <= state.nowMicros)) {
                 state.send(state.regencies.leader(), new Message.Forward(envelope));
             }
         }

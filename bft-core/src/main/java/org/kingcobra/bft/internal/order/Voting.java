@@ -5,32 +5,29 @@ import org.kingcobra.bft.internal.order.Instance.Proposal;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a replica votes for (Cachin, "Yet another visit to Paxos", 2009, as used by Mod-SMaRt): a WRITE for a valid proposal of
- * the regency's leader, an ACCEPT on Q WRITEs, a decision on Q ACCEPTs. Each rule looks at the whole instance, so it may be
- * asked at any time whether there is something to do; it does it once.
+ * WRITE, ACCEPT, decision and delivery. Source: Cachin, "Yet another visit to Paxos", IBM RZ 3754, 2009, as Mod-SMaRt
+ * uses it. Each rule looks at the whole instance and acts once, so messages may arrive in any order.
  */
 final class Voting {
     private final OrderState state;
     private final LeaderChange leaderChange;
-    private final Delivery delivery;
 
-    Voting(OrderState state, LeaderChange leaderChange, Delivery delivery) {
+    Voting(OrderState state, LeaderChange leaderChange) {
         this.state = state;
         this.leaderChange = leaderChange;
-        this.delivery = delivery;
     }
 
-    /** After each event: it may have brought what a vote has waited for. */
+    /** Applies the rules below to every sequence that is not executed. */
     void advanceAll() {
-        for (Instance instance : state.instances.behind(state.instances.executed())) {
+        for (Instance instance : state.instances.after(state.instances.executed())) {
             vote(instance);
         }
-        delivery.deliverWhatIsDecided();
+        deliver();
     }
 
     void advance(Instance instance) {
         vote(instance);
-        delivery.deliverWhatIsDecided();
+        deliver();
     }
 
     private void vote(Instance instance) {
@@ -45,6 +42,7 @@ final class Voting {
         return state.regencies.isActive() && state.isInWindow(instance.sequence);
     }
 
+    /** On a proposal in the window, if its batch is here and valid: log the batch, then send WRITE (rules 2, 6, 10). */
     private void write(Instance instance) {
         long regency = state.regencies.installed();
         if (!mayVote(instance) || instance.hasWrittenIn(regency)) {
@@ -67,6 +65,7 @@ final class Voting {
         state.broadcast(new Message.Cast(write));
     }
 
+    /** On an invalid batch: replace the leader. If the batch holds a forged envelope: report the leader too (rule 18). */
     private boolean isValid(Instance instance, Batch batch) {
         Validation.Verdict verdict = state.validation.judge(batch, instance.sequence);
         if (verdict == Validation.Verdict.HOLDS_A_FORGED_ENVELOPE) {
@@ -79,7 +78,7 @@ final class Voting {
         return verdict == Validation.Verdict.VALID;
     }
 
-    /** The lock: whoever ACCEPTs can show from now on that Q replicas wrote this value. */
+    /** On Q WRITEs for one digest in this regency, if the batch is here: log them as the lock, then send ACCEPT. */
     private void accept(Instance instance) {
         long regency = state.regencies.installed();
         if (!mayVote(instance) || instance.hasAcceptedIn(regency)) {
@@ -97,8 +96,69 @@ final class Voting {
         state.broadcast(new Message.Cast(accept));
     }
 
-    /** In whichever regency: a decision is one for ever. */
+    /** On Q ACCEPTs for one digest in any one regency: decide the batch (rule 1). */
     private void decide(Instance instance) {
         instance.accepts.anyCertificate(state.quorum()).ifPresent(instance::decide);
+    }
+
+    /** On a decision, if its batch is here and all earlier ones are delivered: log it and deliver it (rule 6). */
+    private void deliver() {
+        for (Optional<Instance> next = nextToDeliver(); next.isPresent(); next = nextToDeliver()) {
+            Instance instance = next.get();
+            Certificate decision = instance.decision().orElseThrow();
+            Batch batch = instance.decidedBatch().orElseThrow();
+            state.instances.deliver(instance.sequence);
+            if (!instance.isLogged()) {
+                instance.logged();
+                Optional<Batch> unwritten = instance.hasWritten(batch) ? Optional.empty() : Optional.of(batch);
+                state.emit(new Effect.Append(new LogRecord.Decided(decision, unwritten)));
+            }
+            state.emit(new Effect.Deliver(decision, batch));
+        }
+    }
+
+    private Optional<Instance> nextToDeliver() {
+        Optional<Instance> next = state.instances.find(state.instances.delivered() + 1);
+        return !state.isDiverged()
+                        && next.isPresent()
+                        && next.get().decidedBatch().isPresent()
+                ? next
+                : Optional.empty();
+    }
+
+    /** On WRITE or ACCEPT: count it. If its replica has signed another digest for the slot: report it (rules 4, 18). */
+    void onVote(int from, Vote vote) {
+        boolean isVote = vote.kind() == SignedKind.WRITE || vote.kind() == SignedKind.ACCEPT;
+        if (!state.require(isVote, Refusal.MALFORMED)
+                || !state.requireOpen(vote.slot().sequence())) {
+            return;
+        }
+        Instance instance = state.instances.at(vote.slot().sequence());
+        VoteBox box = vote.kind() == SignedKind.WRITE ? instance.writes : instance.accepts;
+        long installed = state.regencies.installed();
+        if (!state.require(box.isNews(vote, installed), Refusal.NOT_NEEDED)) {
+            return;
+        }
+        if (isUnneeded(vote, instance, box)) {
+            if (from == vote.replica()) {
+                box.keepUnverified(vote);
+            }
+        } else if (state.requireSigned(vote)) {
+            box.add(vote, installed)
+                    .or(() -> box.unverifiedAgainst(vote).filter(state.membership::verifies))
+                    .ifPresent(first -> leaderChange.accuse(new Evidence.Equivocation(first, vote)));
+        }
+    }
+
+    private boolean isUnneeded(Vote vote, Instance instance, VoteBox box) {
+        boolean isDecided = instance.decision()
+                .filter(made -> made.digest().equals(vote.digest()))
+                .isPresent();
+        boolean isCertified = isDecided
+                || box.certificateIn(vote.slot().regency(), state.quorum())
+                        .filter(made ->
+                                made.slot().equals(vote.slot()) && made.digest().equals(vote.digest()))
+                        .isPresent();
+        return isCertified && box.of(vote.replica()).stream().noneMatch(vote::contradicts);
     }
 }

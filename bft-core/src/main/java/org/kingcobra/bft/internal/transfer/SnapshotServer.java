@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.order.Allowance;
 import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 
@@ -27,7 +27,7 @@ final class SnapshotServer {
 
     private final long patienceMicros;
     private final int leastBytes;
-    private final Allowance allowance;
+    private final PeerRateLimit allowance;
     private final Consumer<TransferEffect> effects;
     private final TreeMap<Long, Snapshot> kept = new TreeMap<>();
     /** By peer, what it has asked for last. */
@@ -37,7 +37,7 @@ final class SnapshotServer {
     SnapshotServer(TransferSettings settings, Consumer<TransferEffect> effects) {
         this.patienceMicros = TransferSettings.ASKED_PERIODS * settings.answerMicros();
         this.leastBytes = Math.max(1, settings.chunkBytes() / SMALL_ANSWERS);
-        this.allowance = new Allowance((long) PIECES_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
+        this.allowance = new PeerRateLimit((long) PIECES_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
         this.effects = effects;
     }
 

@@ -172,7 +172,7 @@ class CatchingUpTest {
     @Test
     void proposalsAheadAreKeptAsLongAsThereIsRoom() {
         Scene scene = Scene.of(1);
-        byte[] half = new byte[(int) (ProposeHandler.AHEAD_BYTES_MAX / 2)];
+        byte[] half = new byte[(int) (Proposing.AHEAD_BYTES_MAX / 2)];
         scene.hear(0, propose(0, 4, Batch.of(List.of(ByteString.copyFrom(half)))));
         scene.hear(0, propose(0, 5, TWO));
         half[0] = 1;

@@ -181,8 +181,8 @@ class InstancesTest {
         instances.stabilise(Scene.checkpoint(4, ONE.digest()));
         assertTrue(instances.find(1).isEmpty());
         assertTrue(instances.find(5).isPresent());
-        assertEquals(1, instances.behind(4).size());
-        assertEquals(0, instances.behind(5).size());
+        assertEquals(1, instances.after(4).size());
+        assertEquals(0, instances.after(5).size());
         instances.restore(Scene.checkpoint(8, ONE.digest()));
         assertEquals(8, instances.executed());
         assertEquals(8, instances.delivered());

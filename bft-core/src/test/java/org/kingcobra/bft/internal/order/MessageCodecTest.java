@@ -108,7 +108,7 @@ class MessageCodecTest {
 
     @Test
     void aVoteOfNoKindOrAtNoPlaceIsNothing() {
-        VoteProto good = Parts.encode(Scene.vote(1, SignedKind.WRITE, 1, 2, ONE));
+        VoteProto good = WireParts.encode(Scene.vote(1, SignedKind.WRITE, 1, 2, ONE));
         SlotProto slot = good.getSlot();
         assertTrue(reads(good));
         assertFalse(reads(good.toBuilder().setKind(0).build()));

@@ -113,51 +113,51 @@ class RegenciesAndPoolTest {
 
     @Test
     void patienceDoublesUpToALimit() {
-        LeaderTimeout patience = new LeaderTimeout(SETTINGS);
-        patience.startOver(50);
-        assertEquals(1_050, patience.startByMicros());
-        assertEquals(1_070, patience.suspectAtMicros(70));
-        assertEquals(1_050, patience.suspectAtMicros(20));
-        assertEquals(570, patience.forwardAtMicros(70));
-        patience.rewarded(OptionalLong.empty(), 60);
-        assertEquals(1_050, patience.startByMicros());
+        LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
+        timeout.startOver(50);
+        assertEquals(1_050, timeout.startByMicros());
+        assertEquals(1_070, timeout.suspectAtMicros(70));
+        assertEquals(1_050, timeout.suspectAtMicros(20));
+        assertEquals(570, timeout.forwardAtMicros(70));
+        timeout.recover(OptionalLong.empty(), 60);
+        assertEquals(1_050, timeout.startByMicros());
         for (int i = 0; i < 20; i++) {
-            patience.inVain();
+            timeout.backOff();
         }
-        assertEquals(50 + 64_000, patience.startByMicros());
-        patience.told(7);
-        assertEquals(107, patience.tellAtMicros(true));
-        assertEquals(207, patience.tellAtMicros(false));
+        assertEquals(50 + 64_000, timeout.startByMicros());
+        timeout.told(7);
+        assertEquals(107, timeout.tellAtMicros(true));
+        assertEquals(207, timeout.tellAtMicros(false));
     }
 
     @Test
     void patienceHalvesWhereHalfIsEnoughAndNothingWaitsOn() {
-        LeaderTimeout patience = new LeaderTimeout(SETTINGS);
-        patience.startOver(50);
-        patience.inVain();
-        patience.inVain();
-        patience.rewarded(OptionalLong.of(50), 60);
-        assertEquals(4_050, patience.startByMicros(), "what this leader found waiting waits on");
-        patience.rewarded(OptionalLong.of(51), 2_051);
-        assertEquals(4_050, patience.startByMicros(), "half is too little");
-        patience.rewarded(OptionalLong.of(51), 2_050);
-        assertEquals(2_050 + 2_000, patience.startByMicros(), "and it begins anew");
-        patience.rewarded(OptionalLong.of(51), 2_051);
-        assertEquals(2_050 + 2_000, patience.startByMicros(), "what waited then waits on");
-        patience.rewarded(OptionalLong.empty(), 2_052);
-        assertEquals(2_052 + 1_000, patience.startByMicros());
+        LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
+        timeout.startOver(50);
+        timeout.backOff();
+        timeout.backOff();
+        timeout.recover(OptionalLong.of(50), 60);
+        assertEquals(4_050, timeout.startByMicros(), "what this leader found waiting waits on");
+        timeout.recover(OptionalLong.of(51), 2_051);
+        assertEquals(4_050, timeout.startByMicros(), "half is too little");
+        timeout.recover(OptionalLong.of(51), 2_050);
+        assertEquals(2_050 + 2_000, timeout.startByMicros(), "and it begins anew");
+        timeout.recover(OptionalLong.of(51), 2_051);
+        assertEquals(2_050 + 2_000, timeout.startByMicros(), "what waited then waits on");
+        timeout.recover(OptionalLong.empty(), 2_052);
+        assertEquals(2_052 + 1_000, timeout.startByMicros());
     }
 
     /** Else a leader, or a client that goes to one replica alone, could keep it long for ever, and each silent leader would cost as much. */
     @Test
     void patienceThatIsUsedIsTriedWithLessNowAndThen() {
-        LeaderTimeout patience = new LeaderTimeout(SETTINGS);
-        patience.startOver(50);
-        patience.inVain();
-        patience.rewarded(OptionalLong.of(14_000), 50 + 15_999);
-        assertEquals(2_050, patience.startByMicros());
-        patience.rewarded(OptionalLong.of(14_000), 50 + 16_000);
-        assertEquals(16_050 + 1_000, patience.startByMicros());
+        LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
+        timeout.startOver(50);
+        timeout.backOff();
+        timeout.recover(OptionalLong.of(14_000), 50 + 15_999);
+        assertEquals(2_050, timeout.startByMicros());
+        timeout.recover(OptionalLong.of(14_000), 50 + 16_000);
+        assertEquals(16_050 + 1_000, timeout.startByMicros());
     }
 
     private static PendingPool pool(String... envelopes) {

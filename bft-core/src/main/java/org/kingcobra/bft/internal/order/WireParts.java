@@ -13,11 +13,11 @@ import org.kingcobra.bft.internal.wire.VoteProto;
 import org.kingcobra.bft.model.Digest;
 
 /** What messages and log records are made of, as protocol buffers; what does not decode is an {@link IllegalArgumentException}. */
-final class Parts {
+final class WireParts {
     /** Of Ed25519. */
     private static final int SIGNATURE_BYTES_MAX = 64;
 
-    private Parts() {}
+    private WireParts() {}
 
     static SlotProto encode(Slot slot) {
         return SlotProto.newBuilder()

@@ -5,34 +5,36 @@ import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
-/** An envelope that another replica passes on, or a client brings: what may be ordered waits for its order. */
-final class ForwardHandler {
+/** Requests and FORWARD: which envelopes become pending (rules 7 and 9). Source: Sousa and Bessani, EDCC 2012. */
+final class Admitting {
     /**
-     * How many of a replica's own envelopes may wait, of those that came to this replica itself, and of those that each other one has
-     * forwarded: nobody can fill the places of what others wait for. A batch holds one clock reading of each replica, so that
-     * many would hold up everybody's.
+     * Pending envelopes that one replica has signed, counted for each replica that they came through. A batch holds one
+     * clock reading of each replica, so a long queue of them would delay everybody.
      */
     static final int OWN_OF_REPLICA_MAX = 16;
 
     private final OrderState state;
 
-    ForwardHandler(OrderState state) {
+    Admitting(OrderState state) {
         this.state = state;
     }
 
-    void handle(int from, Message.Forward message) {
-        take(from, message.envelope());
+    /** On FORWARD, if the envelope is valid and there is room: keep it. Its age does not count against the leader. */
+    void onForward(int from, ByteString envelope) {
+        Admission.Outcome outcome = take(from, envelope).outcome();
+        state.require(outcome != Admission.Outcome.REFUSED, Refusal.ENVELOPE_REFUSED);
+        state.require(outcome != Admission.Outcome.BUSY, Refusal.OVER_LIMIT);
     }
 
-    /** A client brings an envelope to this replica. */
-    Admission submit(ByteString envelope) {
+    /** On a client's request, if it is valid and the group can order it in time: keep it. Otherwise say why not. */
+    Admission onRequest(ByteString envelope) {
         return take(state.me, envelope);
     }
 
     /** @param via the replica that the envelope came to from its client */
     private Admission take(int via, ByteString envelope) {
         Digest digest = Digest.of(envelope);
-        // all others forward what is late, and a signature costs more than a look
+        // All followers forward a late envelope. Its signature is checked once.
         Optional<ClientId> known = state.pool.clientOf(digest);
         Validation.Applicant applicant =
                 known.map(Validation.Applicant::of).orElseGet(() -> state.validation.admits(envelope, digest));
@@ -49,7 +51,7 @@ final class ForwardHandler {
         return isTaken ? Admission.TAKEN : Admission.busy("more is pending than is ordered in good time");
     }
 
-    /** What others forward was in time for them, and replicas have few envelopes of their own, which the group needs. */
+    /** The backlog limit applies neither to forwarded envelopes nor to the few that replicas sign. */
     private boolean isInTime(PendingPool.Origin origin, ByteString envelope) {
         return origin.via() != state.me
                 || state.membership.isOf(origin.client())

@@ -6,23 +6,23 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * CHECKPOINT: Q replicas that sign the same state make it stable, and the log begins behind it (rule 13). A replica
- * whose own state is another has diverged: it stops until it was given the right one.
+ * CHECKPOINT: replicas compare their states and cut their logs (rule 13). Source: Castro and Liskov, OSDI 1999, section
+ * 4.3.
  */
-final class CheckpointHandler {
+final class Checkpoints {
     private final OrderState state;
-    private final LeaderTimeout patience;
+    private final LeaderTimeout timeout;
     private final TreeMap<Long, VoteBox> votes = new TreeMap<>();
     private final TreeMap<Long, Digest> ownStates = new TreeMap<>();
     private Optional<Certificate> proven = Optional.empty();
 
-    CheckpointHandler(OrderState state, LeaderTimeout patience) {
+    Checkpoints(OrderState state, LeaderTimeout timeout) {
         this.state = state;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
-    /** This replica has executed so far and come to this state. */
-    void reached(long sequence, Digest digest) {
+    /** On the digest of its own state at a checkpoint, if this replica takes part: sign it and send CHECKPOINT. */
+    void onReached(long sequence, Digest digest) {
         ownStates.put(sequence, digest);
         if (state.takesPart()) {
             sign(sequence, digest);
@@ -38,8 +38,8 @@ final class CheckpointHandler {
     }
 
     /**
-     * Another membership has begun. Whoever has a seat only now signs the checkpoints before it as well: whoever had the seat may have
-     * been gone, and without a quorum for them the log would come to its end.
+     * On a new membership: sign the earlier checkpoints that are not stable. The seat's last incarnation may have signed
+     * none, and the log ends unless they get a quorum.
      */
     void signWhatIsNotStable() {
         ImmutableSortedMap<Long, Digest> reached = ImmutableSortedMap.copyOfSorted(ownStates);
@@ -53,16 +53,31 @@ final class CheckpointHandler {
         });
     }
 
-    void handle(Message.Checkpoint message) {
-        Vote vote = message.vote();
+    /** On CHECKPOINT, if it is signed and within the log: count it. */
+    void onCheckpoint(Vote vote) {
         long sequence = vote.slot().sequence();
         long membership = state.membershipOf(sequence);
         boolean isCheckpoint = vote.kind() == SignedKind.CHECKPOINT
-                && vote.slot().equals(new Slot(membership, 0, sequence))
+                && vote.slot().regency() == 0
                 && sequence % state.settings.checkpointInterval() == 0;
-        boolean isNear = state.instances.isOpen(sequence);
-        if (isCheckpoint && isNear && state.membership.numbered(membership).verifies(vote)) {
+        if (state.require(isCheckpoint, Refusal.MALFORMED)
+                && state.requireOpen(sequence)
+                && state.require(vote.slot().membership() == membership, Refusal.OTHER_REGENCY)
+                && state.require(state.membership.numbered(membership).verifies(vote), Refusal.INVALID_SIGNATURE)) {
             count(vote);
+        }
+    }
+
+    /** On the valid certificate of a newer checkpoint: use it. If this replica has not executed so far: fetch the state. */
+    void onStableCheckpoint(Certificate checkpoint) {
+        if (!state.require(checkpoint.sequence() > state.instances.stableSequence(), Refusal.NOT_NEEDED)
+                || !state.requireValid(checkpoint, SignedKind.CHECKPOINT)) {
+            return;
+        }
+        if (checkpoint.sequence() <= state.instances.executed()) {
+            proven(checkpoint);
+        } else {
+            state.emit(new Effect.Behind(checkpoint));
         }
     }
 
@@ -76,7 +91,7 @@ final class CheckpointHandler {
     }
 
     /** A checkpoint that Q replicas have signed; it becomes stable here when this replica has executed as far. */
-    void proven(Certificate certificate) {
+    private void proven(Certificate certificate) {
         if (certificate.sequence() > state.instances.stableSequence()
                 && proven.stream().noneMatch(known -> known.sequence() >= certificate.sequence())) {
             proven = Optional.of(certificate);
@@ -84,13 +99,14 @@ final class CheckpointHandler {
         stabilise();
     }
 
-    /** Not before this replica knows its own state: another would have diverged. */
-    void stabilise() {
+    /** Waits for the digest of its own state, which may differ. */
+    private void stabilise() {
         proven.filter(certificate -> certificate.sequence() > state.instances.stableSequence()
                         && ownStates.containsKey(certificate.sequence()))
                 .ifPresent(this::stabilise);
     }
 
+    /** On Q CHECKPOINTs for the digest that this replica has too: the checkpoint is stable, so cut the log. */
     private void stabilise(Certificate certificate) {
         Optional<Digest> own = Optional.ofNullable(ownStates.get(certificate.sequence()));
         if (own.filter(digest -> !digest.equals(certificate.digest())).isPresent()) {
@@ -98,16 +114,17 @@ final class CheckpointHandler {
             return;
         }
         if (own.isPresent()) {
-            state.setDiverged(false); // it has come right by itself, and nobody gives it the earlier state any more
+            state.setDiverged(false); // It has converged again without a state transfer.
         }
         state.instances.stabilise(certificate);
         state.forgetBefore(certificate);
         votes.headMap(certificate.sequence(), true).clear();
         ownStates.headMap(certificate.sequence(), true).clear();
-        patience.rewarded(state.waitingSinceMicros(), state.nowMicros);
+        timeout.recover(state.waitingSinceMicros(), state.nowMicros);
         state.emit(new Effect.Stable(certificate));
     }
 
+    /** On Q CHECKPOINTs for another digest: stop voting and executing, and fetch the certified state. */
     private void diverged(Certificate certificate) {
         if (!state.isDiverged()) {
             state.setDiverged(true);
@@ -115,18 +132,18 @@ final class CheckpointHandler {
         }
     }
 
-    /** The state is that of the checkpoint now: what this replica had come to by itself is of no account. */
-    void restored(Certificate checkpoint) {
+    /** On a state from others: drop this replica's own digests and votes. */
+    void onRestored(Certificate checkpoint) {
         state.setDiverged(false);
         ownStates.clear();
         votes.values().forEach(box -> box.remove(state.me));
         if (checkpoint.sequence() > state.instances.stableSequence()) {
-            stabilise(checkpoint); // whatever higher one is proven already, but not reached yet
+            stabilise(checkpoint); // A higher one may be certified, but it is not reached yet.
         }
         stabilise();
     }
 
-    /** To be sent again to whoever may have missed them. */
+    /** For peers that may have missed them. */
     Iterable<Vote> ownVotes() {
         return votes.values().stream().flatMap(box -> box.of(state.me).stream()).toList();
     }

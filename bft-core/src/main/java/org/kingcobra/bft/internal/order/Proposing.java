@@ -1,0 +1,142 @@
+package org.kingcobra.bft.internal.order;
+
+import java.util.Optional;
+import org.kingcobra.bft.internal.order.Instance.Proposal;
+
+/**
+ * PROPOSE: the leader assigns batches to sequences, and the others keep one proposal for each slot. Sources: Sousa and
+ * Bessani, EDCC 2012, normal phase; the window is from Castro and Liskov, OSDI 1999, section 4.2.
+ */
+final class Proposing {
+    /** Bytes of proposals beyond the window that are kept. The replica fetches the others when their turn comes. */
+    static final long AHEAD_BYTES_MAX = 64L << 20;
+
+    private final OrderState state;
+    private final Voting voting;
+    private final LeaderChange leaderChange;
+    private Slot lastProposed;
+
+    Proposing(OrderState state, Voting voting, LeaderChange leaderChange) {
+        this.state = state;
+        this.voting = voting;
+        this.leaderChange = leaderChange;
+        this.lastProposed = state.slot(0);
+    }
+
+    /**
+     * On an empty inbox or a tick, if this replica leads a regency that has started: propose pending requests for the
+     * free sequences of the window (rule 6).
+     */
+    void proposePending() {
+        if (!lastProposed.at(0).equals(state.slot(0))) {
+            lastProposed = state.slot(0);
+        }
+        if (!state.leads() || !state.regencies.isActive() || !state.regencies.mayLead()) {
+            return;
+        }
+        for (long sequence = nextFree(); state.isInWindow(sequence); sequence = nextFree()) {
+            Batch batch = state.pool.take(state.validation);
+            if (batch.isEmpty() && !mustBeFilled(sequence)) {
+                return;
+            }
+            propose(sequence, batch);
+        }
+    }
+
+    /** An empty batch fills the rest of an ending membership, and every gap up to a sequence that has a vote. */
+    private boolean mustBeFilled(long sequence) {
+        return state.lastOfMembership().isPresent()
+                || state.instances.after(sequence - 1).stream().anyMatch(Instance::isVotedOn);
+    }
+
+    private long nextFree() {
+        long known = Math.max(state.regencies.lastChosen(), state.instances.executed());
+        long candidate = Math.max(known, lastProposed.sequence()) + 1;
+        while (state.instances.find(candidate).filter(this::isTaken).isPresent()) {
+            candidate++;
+        }
+        return candidate;
+    }
+
+    /** A proposal under this replica's key counts even if a twin has made it. */
+    private boolean isTaken(Instance instance) {
+        return instance.isDecided()
+                || instance.proposal(state.regencies.installed()).isPresent();
+    }
+
+    private void propose(long sequence, Batch batch) {
+        lastProposed = state.slot(sequence);
+        state.beginToLead();
+        Vote vote = state.sign(SignedKind.PROPOSE, lastProposed, batch.digest());
+        Instance instance = state.instances.at(sequence);
+        instance.propose(Proposal.byLeader(vote));
+        instance.hold(batch);
+        state.broadcast(new Message.Propose(vote, batch));
+        voting.advance(instance);
+    }
+
+    /** On PROPOSE, if the leader has signed it and it is the first for its slot: keep it for {@link Voting} (rule 1). */
+    void onPropose(Message.Propose message) {
+        Vote vote = message.vote();
+        Batch batch = message.batch();
+        boolean isIntact = vote.digest().equals(batch.digest()) && batch.fits(state.settings);
+        if (isFromLeader(vote)
+                && state.require(isIntact, Refusal.MALFORMED)
+                && state.require(hasRoom(vote.slot().sequence(), batch), Refusal.OVER_LIMIT)
+                && keep(vote)) {
+            state.instances.at(vote.slot().sequence()).hold(batch);
+        }
+    }
+
+    /** Returns whether the slot's proposal is now for the digest of this vote. */
+    private boolean keep(Vote vote) {
+        Instance instance = state.instances.at(vote.slot().sequence());
+        Optional<Proposal> earlier = instance.proposal(vote.slot().regency());
+        if (earlier.isPresent()) {
+            accuseIfDifferent(earlier.get(), vote);
+            return state.require(earlier.get().digest().equals(vote.digest()), Refusal.NOT_NEEDED);
+        }
+        if (!state.require(state.isToBeProposed(instance.sequence), Refusal.NOT_NEEDED) || !state.requireSigned(vote)) {
+            return false;
+        }
+        instance.propose(Proposal.byLeader(vote));
+        return true;
+    }
+
+    /** On a PROPOSE vote that a peer relays without its batch: compare it with the proposal that arrived here. */
+    void onRelayedProposal(Vote vote) {
+        if (isFromLeader(vote)) {
+            state.instances
+                    .find(vote.slot().sequence())
+                    .flatMap(instance -> instance.proposal(vote.slot().regency()))
+                    .ifPresent(own -> accuseIfDifferent(own, vote));
+        }
+    }
+
+    /** On a second signed PROPOSE for a slot, if its digest differs: report the leader and replace it (rule 18). */
+    private void accuseIfDifferent(Proposal earlier, Vote vote) {
+        earlier.signed()
+                .filter(vote::contradicts)
+                .filter(first -> state.requireSigned(vote))
+                .ifPresent(first -> leaderChange.accuse(new Evidence.Equivocation(first, vote)));
+    }
+
+    private boolean isFromLeader(Vote vote) {
+        long sequence = vote.slot().sequence();
+        return state.require(vote.kind() == SignedKind.PROPOSE, Refusal.MALFORMED)
+                && state.require(vote.slot().equals(state.slot(sequence)), Refusal.OTHER_REGENCY)
+                && state.require(vote.replica() == state.regencies.leader(), Refusal.NOT_THE_LEADER)
+                && state.requireOpen(sequence);
+    }
+
+    private boolean hasRoom(long sequence, Batch batch) {
+        long last = state.instances.executed() + state.settings.window();
+        return sequence <= last || batch.bytes() + bytesAfter(last) <= AHEAD_BYTES_MAX;
+    }
+
+    private long bytesAfter(long sequence) {
+        return state.instances.after(sequence).stream()
+                .mapToLong(Instance::bytes)
+                .sum();
+    }
+}
