@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Origin;
+import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
@@ -40,12 +40,12 @@ final class Reexecution implements Check, Order {
     private final Asked asked;
     private final History history;
     private final Services services;
-    private final Findings findings;
+    private final Violations findings;
     private final Windows windows;
     private Optional<Violation> suspicion = Optional.empty();
     private boolean stopped;
 
-    Reexecution(Asked asked, History history, Services services, Findings findings) {
+    Reexecution(Asked asked, History history, Services services, Violations findings) {
         this.asked = asked;
         this.history = history;
         this.services = services;
