@@ -17,6 +17,7 @@ import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
@@ -106,6 +107,11 @@ final class GoldenCommands {
         @Override
         public Reply execute(int service, ByteString payload) {
             throw new UnsupportedOperationException("nothing answers here");
+        }
+
+        @Override
+        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+            return submit(HostCommands.TAG, HostCommands.read(service, query));
         }
 
         @Override

@@ -11,6 +11,7 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -59,6 +60,11 @@ final class HarnessClient implements Client {
     @Override
     public Reply execute(int service, ByteString payload) {
         return harness.execute(identity, service, payload);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+        return submit(HostCommands.TAG, HostCommands.read(service, query));
     }
 
     @Override

@@ -45,6 +45,33 @@ public interface Client extends AutoCloseable {
         return execute(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(command));
     }
 
+    /**
+     * Sends a query to {@link Service#read} or {@link StateMachine#read}. The read is linearizable: it reflects every
+     * operation that completed before this call. Waiting for room and failures are as in {@link #submit}.
+     *
+     * <p>It usually takes one round trip, without ordering or signatures. The client orders it if the replicas disagree
+     * or stay silent, or the query exceeds 4 KiB. Engine {@code bftsmart} orders every read.
+     */
+    CompletableFuture<Reply> submitRead(int service, ByteString query);
+
+    /** As {@link #submitRead}, and waits for the reply. A read that fails can simply be repeated. */
+    default Reply read(int service, ByteString query) {
+        return submitRead(service, query).join();
+    }
+
+    /** As {@link #read(int, ByteString)}, for a {@link StateMachine} that is the group's only service. */
+    default Reply read(String query) {
+        return read(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(query));
+    }
+
+    /**
+     * Whether f+1 replicas have answered BUSY to an operation that this client still awaits. The client then sends less
+     * and resends by itself. A program can check this to shed load before operations time out.
+     */
+    default boolean isGroupOverloaded() {
+        return false;
+    }
+
     /** Asks again for an operation whose outcome was indeterminate, under its own id: it takes effect at most once. */
     CompletableFuture<Reply> retry(OperationId operation);
 

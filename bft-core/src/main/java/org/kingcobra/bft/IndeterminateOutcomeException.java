@@ -17,6 +17,14 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + " ms: it may or may not take effect; retry with the same id");
     }
 
+    /** f+1 replicas answered BUSY; it may still be ordered. */
+    public static IndeterminateOutcomeException overloaded(OperationId operation, long waitedMillis) {
+        return new IndeterminateOutcomeException(
+                operation,
+                "the group is overloaded and left operation " + operation.number() + " unanswered for " + waitedMillis
+                        + " ms: it may or may not take effect; send less, and retry with the same id");
+    }
+
     /** The caller's thread was interrupted while it waited; it may still be ordered. */
     public static IndeterminateOutcomeException interrupted(OperationId operation) {
         return new IndeterminateOutcomeException(

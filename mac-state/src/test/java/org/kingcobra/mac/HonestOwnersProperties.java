@@ -23,6 +23,7 @@ import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -112,6 +113,11 @@ class HonestOwnersProperties {
             @Override
             public Reply execute(int service, ByteString payload) {
                 return submit(service, payload).join();
+            }
+
+            @Override
+            public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+                return submit(HostCommands.TAG, HostCommands.read(service, query));
             }
 
             @Override

@@ -44,6 +44,8 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
             mix(1).mix(request.bytes());
         } else if (message instanceof SimMessage.Answer answer) {
             mix(2).mix(answer.reply());
+        } else if (message instanceof SimMessage.Refusal refusal) {
+            mix(0).mix(refusal.bytes()).mix(refusal.busy().firstOperation());
         } else if (message instanceof SimMessage.Read read) {
             mix(3).mix(read.number()).mix(read.minimum()).mix(read.operation().service());
             mix(read.operation().payload());

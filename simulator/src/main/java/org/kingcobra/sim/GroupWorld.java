@@ -17,7 +17,7 @@ import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.fault.ClientFaultKind;
 
 /** A group as its clients see it. */
-final class GroupWorld implements SimClient.World {
+final class GroupWorld {
     private final SimGroup group;
     private final RunLog log;
     private final Set<Integer> notDone;
@@ -29,75 +29,67 @@ final class GroupWorld implements SimClient.World {
         this.notDone = notDone;
     }
 
-    @Override
-    public Genesis genesis() {
+    Genesis genesis() {
         return group.parties().genesis();
     }
 
-    @Override
-    public long nowMicros() {
+    long nowMicros() {
         return group.nowMicros();
     }
 
-    @Override
-    public void after(long delayMicros, Runnable action) {
+    void after(long delayMicros, Runnable action) {
         group.after(delayMicros, action);
     }
 
-    @Override
-    public void send(int from, int to, SimMessage message) {
+    void send(int from, int to, SimMessage message) {
         group.send(from, to, message);
     }
 
-    @Override
-    public Decoded<Verified> verify(SignedReply reply) {
+    /** A reply from a batch or from memory, checked against the group's keys. */
+    Decoded<Verified> verify(SignedReply reply) {
         return SignedReplies.verifyAnswer(
                 reply, group.parties().genesis(), group.parties().keys());
     }
 
-    @Override
-    public void signed(Signed event) {
+    void signed(Signed event) {
         log.tell(observer -> observer.asked(event));
     }
 
-    @Override
-    public void answered(Answered event, ByteString leaf) {
+    void answered(Answered event, ByteString leaf) {
         log.answered(event, leaf);
     }
 
-    @Override
-    public void told(Told event) {
+    /** A replica has answered an honest one. */
+    void told(Told event) {
         log.tell(observer -> observer.told(event));
     }
 
-    @Override
-    public void blamed(int node, ReplicaFault fault) {
+    void blamed(int node, ReplicaFault fault) {
         log.blamed(node, fault);
     }
 
-    @Override
-    public void retried() {
+    void retried() {
         group.reach(Mark.CLIENT_RETRIED);
     }
 
-    @Override
-    public void misbehaved(int node, ClientFaultKind how) {
+    /** A dishonest one has done this instead of asking. */
+    void misbehaved(int node, ClientFaultKind how) {
         log.tell(observer -> observer.misbehaved(nowMicros(), node, how));
     }
 
-    @Override
-    public void read(Read event) {
+    /** An honest client believes the answer to a fast read. */
+    void read(Read event) {
         group.reach(Mark.READ_FAST);
         log.read(event);
     }
 
-    @Override
-    public void readFailed() {
+    /** A fast read came to nothing and is ordered. */
+    void readFailed() {
         group.reach(Mark.READ_IN_ORDER);
     }
 
-    @Override
-    public long freshOperation(ClientId client) {
+    /** The number with which a client may go on that has nothing on its way, as replicas tell it. */
+    long freshOperation(ClientId client) {
         long fresh = 1;
         for (int seat = 0; seat < group.seats(); seat++) {
             if (!group.isFaulty(seat)) {
@@ -112,13 +104,13 @@ final class GroupWorld implements SimClient.World {
         return fresh;
     }
 
-    @Override
-    public Identity stranger() {
+    /** Somebody with a new key, whom nobody waits for. */
+    Identity stranger() {
         return group.parties().keys().identity("stranger");
     }
 
-    @Override
-    public void done(int node) {
+    /** Nothing of this client is to be waited for any more. */
+    void done(int node) {
         notDone.remove(node);
     }
 }

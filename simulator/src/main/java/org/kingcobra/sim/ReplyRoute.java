@@ -2,8 +2,13 @@ package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.order.Admission;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** Signs what a simulated replica answers, and sends it to whoever has asked or hears the events of a topic. */
 final class ReplyRoute {
@@ -44,5 +49,23 @@ final class ReplyRoute {
                 client,
                 SignedReplies.recalled(
                         group.parties().genesis(), seat, group.parties().replica(seat), leaf));
+    }
+
+    /** Answers BUSY to a client whose envelope found no room. */
+    void admitted(int from, SimMessage.Request request, Admission admission) {
+        if (admission.outcome() == Admission.Outcome.BUSY && !group.isReplica(from)) {
+            Notice.Busy.of(request.bytes(), admission.reason())
+                    .ifPresent(busy -> group.send(seat, from, new SimMessage.Refusal(busy)));
+        }
+    }
+
+    /** A read whose answer goes back over the link that brought it. */
+    PendingReads.ReadRequest answerable(int from, SimMessage.Read read) {
+        ClientId link = new ClientId(Digest.hasher().add(from).digest().bytes());
+        return new PendingReads.ReadRequest(link, read.minimum(), read.operation(), answer -> {
+            if (!group.replica(seat).isCrashed()) {
+                group.send(seat, from, new SimMessage.ReadAnswer(read.number(), answer));
+            }
+        });
     }
 }

@@ -9,17 +9,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check.Answered;
@@ -33,48 +34,6 @@ import org.kingcobra.sim.workload.Actor;
 
 /** A client in a simulation: asks for what its actor wants through the {@link ClientCore} that the library ships, in virtual time. */
 final class SimClient {
-    /** What a client needs of its world. */
-    interface World {
-        Genesis genesis();
-
-        long nowMicros();
-
-        void after(long delayMicros, Runnable action);
-
-        void send(int from, int to, SimMessage message);
-
-        /** A reply from a batch or from memory, checked against the group's keys. */
-        Decoded<Verified> verify(SignedReply reply);
-
-        void signed(Signed event);
-
-        void answered(Answered event, ByteString leaf);
-
-        void blamed(int node, ReplicaFault fault);
-
-        /** A replica has answered an honest one. */
-        void told(Told event);
-
-        void retried();
-
-        /** A dishonest one has done this instead of asking. */
-        void misbehaved(int node, ClientFaultKind how);
-
-        /** An honest client believes the answer to a fast read. */
-        void read(Read event);
-
-        /** A fast read came to nothing and is ordered. */
-        void readFailed();
-
-        /** The number with which a client may go on that has nothing on its way, as replicas tell it. */
-        long freshOperation(ClientId client);
-
-        /** Somebody with a new key, whom nobody waits for. */
-        Identity stranger();
-
-        /** Nothing of this client is to be waited for any more. */
-        void done(int node);
-    }
 
     /**
      * Who it is.
@@ -99,7 +58,7 @@ final class SimClient {
     /** What the actor has asked for at one time, and what was answered so far. */
     private static final class Question {
         private final List<Optional<Reply>> replies;
-        /** Whether the actor hears of the answers: not of what was ordered in place of a read, or is asked once more. */
+        /** Whether the actor hears of the answers: not of a read, or of what is asked once more. */
         private final boolean isHeard;
 
         Question(int operations, boolean isHeard) {
@@ -114,30 +73,33 @@ final class SimClient {
 
     private record Caller(Question question, int index) {}
 
-    private final World world;
+    private record OpenRead(RequestedOperation query, long sinceMicros) {}
+
+    private static final Caller READER = new Caller(new Question(0, false), 0);
+
+    private final GroupWorld world;
     private final Role role;
     private final ClientPace pace;
     private final SimMischief mischief;
-    private final SimReader reader;
+
     private final SimEvents events;
     /** In the order in which they were asked, which is that in which the actor hears the answers. */
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
 
     private ClientCore<Caller> core;
     private List<RequestedOperation> latest = List.of();
-    private ByteString latestLeaf = ByteString.EMPTY;
-    private Optional<EnvelopeAnswer> latestAnswer = EnvelopeAnswer.parse(latestLeaf);
+    private Optional<OpenRead> reading = Optional.empty();
     private long wakeAtMicros = Long.MAX_VALUE;
     private boolean thinking;
     private boolean honest = true;
     private boolean isDeaf;
 
-    SimClient(World world, Role role, ClientPace pace) {
+    SimClient(GroupWorld world, Role role, ClientPace pace) {
         this.world = world;
         this.role = role;
         this.pace = pace;
         this.mischief = new SimMischief(world, role);
-        this.reader = new SimReader(world, role.node(), pace.readMicros(), question -> ask(List.of(question), false));
+
         this.events = new SimEvents(world);
         this.core = newCore(1);
     }
@@ -148,12 +110,13 @@ final class SimClient {
                 ENVELOPE_OPERATIONS_MAX,
                 ENVELOPE_BYTES_MAX,
                 pace.retryMicros(),
-                NEVER_MICROS);
+                NEVER_MICROS,
+                pace.readMicros());
         return new ClientCore<>(new Outside(), settings, role.identity(), firstNumber);
     }
 
     /** What the core asks for. */
-    private final class Outside implements ClientCore.Surroundings<Caller> {
+    private final class Outside implements ClientCore.ClientIo<Caller> {
         @Override
         public Genesis genesis() {
             return world.genesis();
@@ -191,7 +154,7 @@ final class SimClient {
 
     /** Whether nothing of it is to be waited for. */
     boolean isDone() {
-        return !honest || (role.actor().isDone() && questions.isEmpty() && !reader.isBusy());
+        return !honest || (role.actor().isDone() && questions.isEmpty() && reading.isEmpty());
     }
 
     /** The first operation that it waits for, if it does. */
@@ -236,13 +199,16 @@ final class SimClient {
         thinking = false;
         if (role.actor().restarts()) { // whoever was asked may answer, and nobody listens
             questions.clear();
+            reading = Optional.empty();
             core = newCore(core.nextNumber());
         }
-        Optional<RequestedOperation> question = reader.isBusy() || mischief.hasVanished()
+        Optional<RequestedOperation> question = reading.isPresent() || mischief.hasVanished()
                 ? Optional.empty()
                 : role.actor().question();
         if (question.isPresent()) {
-            reader.ask(question.get());
+            reading = Optional.of(new OpenRead(question.get(), world.nowMicros()));
+            core.read(question.get(), READER, world.nowMicros());
+            perform();
             start();
             return;
         }
@@ -290,7 +256,23 @@ final class SimClient {
 
     private void perform(ClientEffect<Caller> effect) {
         if (effect instanceof ClientEffect.Send<Caller> send) {
-            send(send.envelope(), send.isRepeated());
+            ByteString bytes = send.envelope();
+            mischief.remember(bytes);
+            Envelope envelope = new Envelope(
+                    bytes, Digest.of(bytes), role.id(), send.firstOperation(), send.floor(), send.operations());
+            world.signed(new Signed(world.nowMicros(), role.node(), envelope, honest));
+            send(bytes);
+        } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
+            world.retried();
+            send(repeat.envelope());
+        } else if (effect instanceof ClientEffect.Resend<Caller> resend && !mischief.hasVanished()) {
+            world.send(node(), resend.replica(), new SimMessage.Request(resend.envelope()));
+        } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
+            world.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
+        } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
+            endRead(read.reply());
+            start();
+            endIfDone();
         } else if (effect instanceof ClientEffect.Answered<Caller> answered) {
             believe(answered);
         } else if (effect instanceof ClientEffect.Blame<Caller> blame && honest) {
@@ -298,14 +280,15 @@ final class SimClient {
         } // nobody is to blame for what could be nonsense from a link, and what is undecided stays unanswered
     }
 
-    private void send(Envelope envelope, boolean isRepeated) {
-        if (isRepeated) {
-            world.retried();
-        } else {
-            mischief.remember(envelope.bytes());
-            world.signed(new Signed(world.nowMicros(), role.node(), envelope, honest));
-        }
-        SimMessage request = new SimMessage.Request(envelope.bytes());
+    private void endRead(Reply reply) {
+        reading.filter(read -> !reply.is(HostStatus.RESULT_FORGOTTEN) && !reply.is(HostStatus.CONFLICT))
+                .ifPresent(read ->
+                        world.read(new Read(node(), read.sinceMicros(), world.nowMicros(), read.query(), reply)));
+        reading = Optional.empty();
+    }
+
+    private void send(ByteString envelope) {
+        SimMessage request = new SimMessage.Request(envelope);
         for (int seat = 0; seat < world.genesis().size().n() && !mischief.hasVanished(); seat++) {
             world.send(role.node(), seat, request);
         }
@@ -314,11 +297,13 @@ final class SimClient {
     void receive(int from, SimMessage message) {
         boolean isReplica = from < world.genesis().size().n();
         if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
-            reader.receive(from, answer);
-            start();
-            endIfDone();
+            core.receive(from, new Notice.ReadReply(answer.number(), answer.answer()), world.nowMicros());
+            perform();
+        } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
+            core.receive(from, refusal.busy(), world.nowMicros());
+            perform();
         } else if (isReplica && message instanceof SimMessage.Answer answer) {
-            read(answer.reply().getLeaf())
+            core.parse(answer.reply().getLeaf())
                     .filter(told -> told.isTo(role.id()))
                     .ifPresentOrElse(told -> receive(from, answer.reply(), told), () -> hear(from, answer.reply()));
         }
@@ -329,15 +314,6 @@ final class SimClient {
             role.actor().heard(event);
             start();
         });
-    }
-
-    /** Most replicas tell what the one before has told. */
-    private Optional<EnvelopeAnswer> read(ByteString leaf) {
-        if (!leaf.equals(latestLeaf)) {
-            latestLeaf = leaf;
-            latestAnswer = EnvelopeAnswer.parse(leaf);
-        }
-        return latestAnswer;
     }
 
     private void receive(int from, SignedReply reply, EnvelopeAnswer told) {
@@ -363,9 +339,13 @@ final class SimClient {
         }
         for (int i = 0; i < answered.callers().size(); i++) {
             Caller caller = answered.callers().get(i);
-            caller.question()
-                    .replies
-                    .set(caller.index(), Optional.of(answered.replies().get(i)));
+            Reply reply = answered.replies().get(i);
+            if (caller.equals(READER)) {
+                world.readFailed();
+                endRead(reply);
+            } else {
+                caller.question().replies.set(caller.index(), Optional.of(reply));
+            }
         }
         tellActor();
         start();

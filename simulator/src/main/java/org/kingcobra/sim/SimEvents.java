@@ -15,11 +15,11 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 final class SimEvents {
     private record Place(String topic, long number) {}
 
-    private final SimClient.World world;
+    private final GroupWorld world;
     private final Map<Place, ReplyCollector> told = new HashMap<>(); // never iterated
     private final Map<String, Long> latest = new HashMap<>(); // never iterated
 
-    SimEvents(SimClient.World world) {
+    SimEvents(GroupWorld world) {
         this.world = world;
     }
 

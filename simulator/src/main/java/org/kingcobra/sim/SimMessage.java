@@ -3,6 +3,7 @@ package org.kingcobra.sim;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
+import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Message;
@@ -93,6 +94,19 @@ public sealed interface SimMessage {
         @Override
         public ByteString bytes() {
             return operation.payload();
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
+        }
+    }
+
+    /** To a client: the replica has no room for its envelope. The link drops a corrupted one. */
+    record Refusal(Notice.Busy busy) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return busy.client().key();
         }
 
         @Override

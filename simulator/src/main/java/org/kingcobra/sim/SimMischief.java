@@ -23,12 +23,12 @@ final class SimMischief {
     private static final int GARBAGE_BYTES_MAX = 300;
     private static final int GAP_MAX = 50;
 
-    private final SimClient.World world;
+    private final GroupWorld world;
     private final SimClient.Role role;
     private final List<ByteString> old = new ArrayList<>();
     private Optional<ClientFaultKind> current = Optional.empty();
 
-    SimMischief(SimClient.World world, SimClient.Role role) {
+    SimMischief(GroupWorld world, SimClient.Role role) {
         this.world = world;
         this.role = role;
     }

@@ -14,7 +14,6 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.LogSettings;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
-import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Replica;
@@ -52,7 +51,7 @@ final class SimReplica {
     private final SimDisk disk;
     private Outbox outbox;
     private Optional<ReplicaNode> node = Optional.empty();
-    private final HeldReads reads = new HeldReads();
+
     private final ClockTeller teller;
     private final ReplyRoute replies;
     private Digest latestLife = Digest.ZERO;
@@ -100,7 +99,7 @@ final class SimReplica {
     /** Nothing reaches it and nothing leaves it any more. */
     void crash() {
         node = Optional.empty();
-        reads.clear();
+
         lives++;
     }
 
@@ -210,9 +209,10 @@ final class SimReplica {
         } else if (message instanceof SimMessage.Request request) {
             validation.answerToSpent(request.bytes()).ifPresent(leaf -> replies.recall(from, leaf));
             group.tell(watcher -> watcher.arrived(seat, request.bytes()));
-            node.ifPresent(running -> running.submit(request.bytes(), clock.nowMicros()));
+            node.ifPresent(
+                    running -> replies.admitted(from, request, running.submit(request.bytes(), clock.nowMicros())));
         } else if (message instanceof SimMessage.Read read && !group.isReplica(from)) {
-            reads.add(from, read);
+            node().read(replies.answerable(from, read), clock.nowMicros());
         }
         settle();
     }
@@ -238,21 +238,13 @@ final class SimReplica {
         if (node.isEmpty()) {
             return; // it has crashed in the middle of what it did
         }
-        if (reads.size() > 0) {
-            reads.answer(this::read, (client, answer) -> group.send(seat, client, answer));
-        }
+
         long wanted = Math.max(node().nextWakeMicros(), clock.nowMicros() + 1);
         if (wanted < wakeAtMicros || wakeAtMicros <= clock.nowMicros()) {
             wakeAtMicros = wanted;
             long life = lives;
             clock.after(wanted - clock.nowMicros(), () -> guarded(() -> wake(wanted, life)));
         }
-    }
-
-    private Optional<FastRead.Answer> read(SimMessage.Read read) {
-        return node().host().sequence() < read.minimum()
-                ? Optional.empty()
-                : node().read(read.operation().service(), read.operation().payload());
     }
 
     /** By its clock or its disk, where nobody else would catch a bug of its own. */

@@ -127,4 +127,20 @@ class SimClientTest {
         assertTrue(recalled.size() >= 2, "expected f+1 memories, got " + recalled.size());
         assertEquals(List.of(), blamed);
     }
+
+    @Test
+    void clientsOfAnOverloadedGroupResendOnBusyAndAreAllAnswered() {
+        ClientPace eager = new ClientPace(10, HOUR_MICROS, HOUR_MICROS, 200);
+        SimGroup crowded = new SimGroup(
+                3, new SimGroup.Shape(4, Workloads.named("counter").sized(new Size(1, 200, 1)), eager, SETTINGS));
+        List<SimMessage> messages = new ArrayList<>();
+        crowded.observe(new Observer() {
+            @Override
+            public void sent(long atMicros, int from, int to, SimMessage message) {
+                messages.add(message);
+            }
+        });
+        assertTrue(crowded.run(MINUTE_MICROS), crowded.toString());
+        assertTrue(messages.stream().anyMatch(SimMessage.Refusal.class::isInstance));
+    }
 }

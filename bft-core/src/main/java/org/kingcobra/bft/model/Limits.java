@@ -47,6 +47,12 @@ public final class Limits {
     /** Payloads of these together. */
     public static final int PUBLICATION_BYTES_PER_COMMAND_MAX = 4 << 20;
 
+    /** The largest query that is read without ordering. A client orders larger ones. */
+    public static final int UNORDERED_QUERY_BYTES_MAX = 4 << 10;
+
+    /** Unordered reads that one client has in flight. It orders further ones. */
+    public static final int UNORDERED_READS_MAX = 64;
+
     private Limits() {}
 
     /** The highest operation number that an envelope may hold in the batch of this sequence. */

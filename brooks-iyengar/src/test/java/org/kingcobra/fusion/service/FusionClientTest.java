@@ -23,6 +23,7 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -231,6 +232,11 @@ class FusionClientTest {
             events.subList(before, events.size())
                     .forEach(event -> listeners.forEach(listener -> listener.accept(event)));
             return reply;
+        }
+
+        @Override
+        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+            return submit(HostCommands.TAG, HostCommands.read(service, query));
         }
 
         @Override

@@ -16,6 +16,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -66,6 +67,11 @@ final class VirtualClient implements Client {
     @Override
     public Reply execute(int service, ByteString payload) {
         throw new UnsupportedOperationException("expected submit: a simulated program cannot wait");
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+        return submit(HostCommands.TAG, HostCommands.read(service, query));
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,14 +12,12 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
-import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -41,12 +40,18 @@ public final class ClientCore<C> {
      * @param envelopeBytes an envelope with so many bytes of payload is full
      * @param retryMicros how long until an unanswered envelope is repeated for the first time
      * @param timeoutMicros how long until the outcome of an unanswered operation is open
+     * @param readMicros how long until an unordered read is repeated; 0 orders every read
      */
     public record Settings(
-            int envelopesInFlight, int envelopeOperations, int envelopeBytes, long retryMicros, long timeoutMicros) {}
+            int envelopesInFlight,
+            int envelopeOperations,
+            int envelopeBytes,
+            long retryMicros,
+            long timeoutMicros,
+            long readMicros) {}
 
     /** What the client needs from outside. */
-    public interface Surroundings<C> {
+    public interface ClientIo<C> {
         Genesis genesis();
 
         /** The number with which a client can go on that has nothing in flight, also one that the group has forgotten. */
@@ -66,32 +71,33 @@ public final class ClientCore<C> {
         C successor(C caller, boolean isOnItsWay);
     }
 
-    private final Surroundings<C> around;
+    private final ClientIo<C> io;
     private final Settings settings;
     private final Identity identity;
     private final EnvelopeSigner signer;
     private final OperationQueue<C> queue;
     private final InFlight<C> sent = new InFlight<>();
-    private List<ClientEffect<C>> effects = new ArrayList<>();
+    private final UnorderedReads<C> reads;
+    private final Backoff<C> backoff;
+    private final List<ClientEffect<C>> effects = new ArrayList<>();
     /** Whether the group has forgotten this client: it goes on with a fresh number once nothing is in flight. */
     private boolean forgotten;
 
-    private ByteString lastLeaf = ByteString.EMPTY;
-    private Optional<EnvelopeAnswer> lastAnswer = Optional.empty();
-
     /** @param firstNumber higher than any operation number that the identity has used in this group */
-    public ClientCore(Surroundings<C> around, Settings settings, Identity identity, long firstNumber) {
-        this.around = around;
+    public ClientCore(ClientIo<C> io, Settings settings, Identity identity, long firstNumber) {
+        this.io = io;
         this.settings = settings;
         this.identity = identity;
-        this.signer = new EnvelopeSigner(around.genesis().groupId(), identity);
+        this.signer = new EnvelopeSigner(io.genesis().groupId(), identity);
         this.queue = new OperationQueue<>(settings, firstNumber);
+        this.reads = new UnorderedReads<>(io.genesis().size(), settings.readMicros(), queue, effects::add);
+        this.backoff = new Backoff<>(io.genesis().size(), settings, effects::add);
     }
 
     /** What is to be done since this was last asked. */
     public List<ClientEffect<C>> takeEffects() {
-        List<ClientEffect<C>> taken = effects;
-        effects = new ArrayList<>();
+        List<ClientEffect<C>> taken = effects.isEmpty() ? List.of() : List.copyOf(effects);
+        effects.clear();
         return taken;
     }
 
@@ -100,14 +106,25 @@ public final class ClientCore<C> {
         queue.add(new Asked<>(operation, caller));
     }
 
+    /** Starts a read: unordered if possible, otherwise as an ordered operation (rule 15). */
+    public void read(RequestedOperation query, C caller, long nowMicros) {
+        reads.add(new Asked<>(query, caller), nowMicros);
+        flush(nowMicros);
+    }
+
+    /** Whether f+1 replicas have answered BUSY to an envelope that is still in flight. */
+    public boolean isOverloaded() {
+        return backoff.isOverloaded();
+    }
+
     /** Whether waiting for further operations would only delay a full envelope. */
     public boolean isFull() {
         return queue.isFull();
     }
 
-    /** Takes back an operation that has not left; false if it has. */
+    /** Takes back an operation that has not left, or an unordered read; false otherwise. */
     public boolean withdraw(C caller) {
-        return queue.remove(caller);
+        return queue.remove(caller) || reads.remove(caller);
     }
 
     /** Higher than any number that was used. */
@@ -122,14 +139,14 @@ public final class ClientCore<C> {
         return first;
     }
 
-    /** Envelopes that are unanswered and not given up. */
-    public int envelopesInFlight() {
-        return sent.inFlight();
+    /** Whether at most one envelope is in flight and no operation waits to leave. */
+    public boolean isLightlyLoaded() {
+        return sent.inFlight() <= 1 && queue.isEmpty();
     }
 
-    /** Whether nothing is in flight and nothing waits to leave. */
-    public boolean isIdle() {
-        return sent.isEmpty() && queue.isEmpty();
+    /** Whether a {@link #flush} may send something. */
+    public boolean canSend() {
+        return !queue.isEmpty() && sent.inFlight() < (forgotten ? 1 : backoff.window());
     }
 
     /** The lowest operation that is unanswered, and since when it is. */
@@ -148,7 +165,7 @@ public final class ClientCore<C> {
 
     /** Sends envelopes as long as there are operations, room in flight, and room in the client's window. */
     public void flush(long nowMicros) {
-        while (!queue.isEmpty() && sent.inFlight() < (forgotten ? 1 : settings.envelopesInFlight())) {
+        while (canSend()) {
             long first = nextNumberToSend();
             List<Asked<C>> operations = queue.take(sent.floor(first));
             if (operations.isEmpty()) {
@@ -164,25 +181,29 @@ public final class ClientCore<C> {
             sent.forgetOverdue();
             forgotten = false;
         }
-        return sent.isEmpty() ? queue.goOnFrom(around.freshOperation()) : queue.nextNumber();
+        return sent.isEmpty() ? queue.goOnFrom(io.freshOperation()) : queue.nextNumber();
     }
 
     private void send(long first, List<Asked<C>> asked, long sentMicros) {
-        List<RequestedOperation> operations =
-                asked.stream().map(Asked::operation).toList();
+        List<RequestedOperation> operations = Lists.transform(asked, Asked::operation);
         long floor = sent.floor(first);
         ByteString bytes = signer.sign(first, floor, operations);
-        Envelope envelope = new Envelope(bytes, Digest.of(bytes), identity.id(), first, floor, operations);
-        ReplyCollector collector = ReplyCollector.ofReplies(around.genesis().size(), around::verify);
-        OutgoingEnvelope<C> outgoing = new OutgoingEnvelope<>(envelope, asked, collector);
+
+        ReplyCollector collector = ReplyCollector.ofReplies(io.genesis().size(), io::verify);
+        OutgoingEnvelope<C> outgoing = new OutgoingEnvelope<>(bytes, first, asked, collector);
         outgoing.sendingAt(sentMicros, settings.retryMicros());
         sent.put(outgoing);
-        effects.add(new ClientEffect.Send<>(envelope, false));
+        effects.add(new ClientEffect.Send<>(bytes, first, floor, operations));
+    }
+
+    /** The answer in a leaf, if it holds one. Equal leaves for one envelope are parsed once. */
+    public Optional<EnvelopeAnswer> parse(ByteString leaf) {
+        return sent.parse(leaf);
     }
 
     /** A replica may send anything. Only answers to this client's own envelopes count. */
     public void receive(int replica, SignedReply reply, long nowMicros) {
-        Optional<EnvelopeAnswer> answer = parse(reply.getLeaf())
+        Optional<EnvelopeAnswer> answer = sent.parse(reply.getLeaf())
                 .filter(told -> told.isTo(identity.id())
                         && told.firstOperation() >= 1
                         && SignedReplies.isOfAPossibleBatch(reply));
@@ -215,26 +236,34 @@ public final class ClientCore<C> {
         flush(nowMicros);
     }
 
-    /** Most replicas say what the one before has said. */
-    private Optional<EnvelopeAnswer> parse(ByteString leaf) {
-        if (!leaf.equals(lastLeaf)) {
-            lastLeaf = leaf;
-            lastAnswer = EnvelopeAnswer.parse(leaf);
+    /** Takes a notice that the link attributes to this replica. */
+    public void receive(int replica, Notice notice, long nowMicros) {
+        if (notice instanceof Notice.ReadReply read) {
+            reads.receive(replica, read.number(), read.answer(), nowMicros);
+            flush(nowMicros);
+        } else if (notice instanceof Notice.Busy busy && busy.client().equals(identity.id())) {
+            sent.awaited(busy.firstOperation())
+                    .filter(envelope -> !envelope.isOverdue())
+                    .ifPresent(envelope -> backoff.refused(envelope, replica, busy.reason(), nextNumber(), nowMicros));
         }
-        return lastAnswer;
     }
 
     private ClientEffect<C> finish(OutgoingEnvelope<C> envelope) {
         List<Asked<C>> asked = envelope.operations();
         Optional<ByteString> leaf = envelope.collector().accepted();
-        List<Reply> replies = leaf.flatMap(this::parse)
+        List<Reply> replies = leaf.flatMap(envelope.collector()::parse)
                 .filter(envelope::isAnsweredBy)
                 .map(EnvelopeAnswer::replies)
                 .orElse(List.of());
-        sent.finish(envelope, replies);
-        forgotten |= replies.stream().anyMatch(reply -> reply.is(HostStatus.EXPIRED));
+        boolean hasExpired = false;
+        for (Reply reply : replies) {
+            hasExpired |= reply.is(HostStatus.EXPIRED);
+        }
+        sent.finish(envelope, replies, hasExpired);
+        backoff.answered(envelope);
+        forgotten |= hasExpired;
         long first = envelope.firstOperation();
-        List<C> callers = asked.stream().map(Asked::caller).toList();
+        List<C> callers = Lists.transform(asked, Asked::caller);
         if (replies.isEmpty()) {
             return new ClientEffect.Undecided<>(operation(first), callers);
         }
@@ -251,20 +280,28 @@ public final class ClientCore<C> {
 
     /** When it wants a {@link #tick}. */
     public long nextWakeMicros() {
-        return sent.nextWakeMicros(settings.timeoutMicros());
+        return Math.min(nextShortWakeMicros(), sent.nextWakeMicros(settings.timeoutMicros()));
+    }
+
+    /** As {@link #nextWakeMicros}, for reads and BUSY alone. A shell that ticks periodically needs only this. */
+    public long nextShortWakeMicros() {
+        return Math.min(backoff.nextWakeMicros(), reads.nextWakeMicros());
     }
 
     /** Repeats what is unanswered, and gives up what has waited too long. */
     public void tick(long nowMicros) {
         sent.forEachInFlight(envelope -> {
-            if (envelope.takeTimeout(nowMicros, settings.timeoutMicros())) {
-                List<C> callers = envelope.giveUp(caller -> around.successor(caller, false));
-                effects.add(new ClientEffect.Overdue<>(operation(envelope.firstOperation()), callers));
+            if (sent.takeTimeout(envelope, nowMicros, settings.timeoutMicros())) {
+                List<C> callers = envelope.giveUp(caller -> io.successor(caller, false));
+                effects.add(new ClientEffect.Overdue<>(
+                        operation(envelope.firstOperation()), callers, backoff.forget(envelope)));
             } else if (envelope.takeRetry(nowMicros, RETRY_GROWTH_MAX * settings.retryMicros())) {
-                effects.add(new ClientEffect.Send<>(envelope.envelope(), true));
+                effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
             }
         });
-        sent.forgetBeyond(around.pastBytesMax());
+        backoff.tick(nowMicros);
+        reads.tick(nowMicros);
+        sent.forgetBeyond(io.pastBytesMax());
         flush(nowMicros);
     }
 
@@ -285,20 +322,23 @@ public final class ClientCore<C> {
                         "expected one of the last operations whose outcome is indeterminate"));
         if (envelope.isOverdue()) { // else its caller was interrupted, or another retry has sent it again
             envelope.sendingAt(nowMicros, settings.retryMicros());
-            effects.add(new ClientEffect.Send<>(envelope.envelope(), true));
+            sent.put(envelope);
+            effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
         }
         return envelope.caller(operation.number());
     }
 
     /** The caller of an operation in flight waits no longer; gives the operation, unless it was answered or given up. */
     public Optional<OperationId> abandon(C caller) {
-        return sent.abandon(caller, left -> around.successor(left, true)).map(this::operation);
+        return sent.abandon(caller, left -> io.successor(left, true)).map(this::operation);
     }
 
     /** The end: who waits for anything. Nothing leaves any more if nothing is added. */
     public List<C> takeCallers() {
         List<C> callers = new ArrayList<>(sent.takeAll());
         callers.addAll(queue.takeAll());
+        callers.addAll(reads.takeAll());
+        backoff.clear();
         return callers;
     }
 }

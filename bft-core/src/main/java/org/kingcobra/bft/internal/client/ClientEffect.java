@@ -6,7 +6,7 @@ import java.util.List;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**
@@ -15,12 +15,24 @@ import org.kingcobra.bft.internal.wire.SignedReply;
  * @param <C> who waits for an operation
  */
 public sealed interface ClientEffect<C> {
-    /**
-     * An envelope is to go to every replica.
-     *
-     * @param isRepeated whether it went there before
-     */
-    record Send<C>(Envelope envelope, boolean isRepeated) implements ClientEffect<C> {}
+    /** A new envelope goes to every replica. */
+    record Send<C>(ByteString envelope, long firstOperation, long floor, List<RequestedOperation> operations)
+            implements ClientEffect<C> {}
+
+    /** An unanswered envelope goes to every replica again. */
+    record Repeat<C>(ByteString envelope) implements ClientEffect<C> {}
+
+    /** An envelope goes again to one replica that answered BUSY. */
+    record Resend<C>(int replica, ByteString envelope) implements ClientEffect<C> {}
+
+    /** f+1 replicas answered BUSY to one envelope, so the client now sends less. */
+    record Overloaded<C>(String reasons) implements ClientEffect<C> {}
+
+    /** An unordered read goes to one replica, which answers once it has executed {@code minimum}. */
+    record SendRead<C>(int replica, long number, long minimum, RequestedOperation query) implements ClientEffect<C> {}
+
+    /** An unordered read has its result. An ordered one ends as any operation does. */
+    record ReadDone<C>(C caller, Reply reply) implements ClientEffect<C> {}
 
     /**
      * f+1 replicas have signed what operations came to.
@@ -45,7 +57,7 @@ public sealed interface ClientEffect<C> {
     }
 
     /** No answer came in time: nobody knows whether the operations have taken, or will take, effect. */
-    record Overdue<C>(OperationId first, List<C> callers) implements ClientEffect<C> {
+    record Overdue<C>(OperationId first, List<C> callers, boolean wasOverloaded) implements ClientEffect<C> {
         public Overdue {
             callers = ImmutableList.copyOf(callers);
         }

@@ -2,7 +2,9 @@ package org.kingcobra.bft.internal.client;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.HostStatus;
@@ -30,6 +32,21 @@ public record EnvelopeAnswer(ByteString client, long firstOperation, List<Reply>
             return told.hasReply() ? Optional.of(of(told.getReply())) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty(); // not an answer at all: the replica is outvoted by those that answer
+        }
+    }
+
+    /** The first operation of a leaf in its usual encoding, without parsing the results. Any number for other bytes. */
+    static long guessFirstOperation(ByteString leaf) {
+        try {
+            CodedInputStream input = leaf.newCodedInput();
+            input.readTag(); // Leaf.reply
+            input.readRawVarint32();
+            input.readTag(); // EnvelopeReply.client
+            input.skipRawBytes(input.readRawVarint32());
+            input.readTag();
+            return input.readUInt64();
+        } catch (IOException e) {
+            return 0;
         }
     }
 

@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.client;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -12,7 +14,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -46,7 +47,19 @@ final class InFlight<C> {
     private final TreeMap<Long, OutgoingEnvelope<C>> awaited = new TreeMap<>();
     private final TreeMap<Long, Answered> answered = new TreeMap<>();
 
+    /** How many of the awaited envelopes are not given up. */
+    private int inFlight;
+
+    /** Gives up an envelope in flight if it has waited too long. */
+    boolean takeTimeout(OutgoingEnvelope<C> envelope, long nowMicros, long timeoutMicros) {
+        boolean isOverdue = envelope.takeTimeout(nowMicros, timeoutMicros);
+        inFlight -= isOverdue ? 1 : 0;
+        return isOverdue;
+    }
+
+    /** A new envelope is in flight, or one that was given up is in flight again. */
     void put(OutgoingEnvelope<C> envelope) {
+        inFlight++;
         awaited.put(envelope.firstOperation(), envelope);
     }
 
@@ -68,17 +81,17 @@ final class InFlight<C> {
 
     /** When one is to be repeated or given up. */
     long nextWakeMicros(long timeoutMicros) {
-        return awaited.values().stream()
-                .filter(envelope -> !envelope.isOverdue())
-                .mapToLong(envelope -> Math.min(envelope.nextRetryMicros(), envelope.sentMicros() + timeoutMicros))
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long next = Long.MAX_VALUE;
+        for (OutgoingEnvelope<C> envelope : awaited.values()) {
+            if (!envelope.isOverdue()) {
+                next = Math.min(next, Math.min(envelope.nextRetryMicros(), envelope.sentMicros() + timeoutMicros));
+            }
+        }
+        return next;
     }
 
     int inFlight() {
-        return (int) awaited.values().stream()
-                .filter(envelope -> !envelope.isOverdue())
-                .count();
+        return inFlight;
     }
 
     /**
@@ -125,22 +138,33 @@ final class InFlight<C> {
                 .findFirst();
     }
 
-    void finish(OutgoingEnvelope<C> envelope, List<Reply> replies) {
-        boolean mayBeAskedFor =
-                envelope.isAbandoned() || replies.stream().anyMatch(reply -> reply.is(HostStatus.EXPIRED));
+    void finish(OutgoingEnvelope<C> envelope, List<Reply> replies, boolean hasExpired) {
+        boolean mayBeAskedFor = envelope.isAbandoned() || hasExpired;
+        inFlight -= envelope.isOverdue() ? 0 : 1;
         awaited.remove(envelope.firstOperation());
         answered.put(envelope.firstOperation(), new Answered(envelope.collector(), replies, mayBeAskedFor));
     }
 
     /** What the answers to an envelope prove, or make likely, and did not before. */
     List<ReplicaFault> faults(OperationId firstOperation) {
-        return answered(firstOperation.number())
-                .filter(answer -> !answer.replies().isEmpty())
-                .map(answer -> answer.collector().contradictions().stream()
-                        .map(found ->
-                                found.fault(firstOperation, answer.replies().get(0)))
-                        .toList())
-                .orElse(List.of());
+        Answered answer = answered.get(firstOperation.number());
+        if (answer == null || answer.replies().isEmpty()) {
+            return List.of();
+        }
+        return Lists.transform(
+                answer.collector().contradictions(),
+                found -> found.fault(firstOperation, answer.replies().get(0)));
+    }
+
+    /** Parses a leaf, unless another replica has sent the same one for the same envelope. */
+    Optional<EnvelopeAnswer> parse(ByteString leaf) {
+        long first = EnvelopeAnswer.guessFirstOperation(leaf);
+        OutgoingEnvelope<C> envelope = awaited.get(first);
+        if (envelope != null) {
+            return envelope.collector().parse(leaf);
+        }
+        Answered late = answered.get(first);
+        return late == null ? EnvelopeAnswer.parse(leaf) : late.collector().parse(leaf);
     }
 
     /** Forgets an envelope of which nothing more can be learned. */
@@ -187,6 +211,7 @@ final class InFlight<C> {
                 .forEach(envelope ->
                         envelope.operations().stream().map(Asked::caller).forEach(all::add));
         awaited.clear();
+        inFlight = 0;
         return all;
     }
 }

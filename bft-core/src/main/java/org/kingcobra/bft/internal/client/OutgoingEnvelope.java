@@ -1,18 +1,20 @@
 package org.kingcobra.bft.internal.client;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
-import org.kingcobra.bft.internal.execution.Envelope;
 
 /** Operations on their way in one signed envelope, who waits for them, and what was answered so far. */
 final class OutgoingEnvelope<C> {
     /** What an operation takes in memory beside its payload, rounded up. */
     private static final long OPERATION_OVERHEAD_BYTES = 256;
 
-    private final Envelope envelope;
+    private final ByteString bytes;
+    private final long firstOperation;
     private final ReplyCollector collector;
     private final List<Asked<C>> operations;
     private long sentMicros;
@@ -21,18 +23,19 @@ final class OutgoingEnvelope<C> {
     private boolean overdue;
     private boolean abandoned;
 
-    OutgoingEnvelope(Envelope envelope, List<Asked<C>> operations, ReplyCollector collector) {
-        this.envelope = envelope;
+    OutgoingEnvelope(ByteString bytes, long firstOperation, List<Asked<C>> operations, ReplyCollector collector) {
+        this.bytes = bytes;
+        this.firstOperation = firstOperation;
         this.operations = new ArrayList<>(operations);
         this.collector = collector;
     }
 
-    Envelope envelope() {
-        return envelope;
+    ByteString bytes() {
+        return bytes;
     }
 
     long firstOperation() {
-        return envelope.firstOperation();
+        return firstOperation;
     }
 
     ReplyCollector collector() {
@@ -67,7 +70,7 @@ final class OutgoingEnvelope<C> {
 
     /** What it takes in memory: the operations, and once more as they are signed. */
     long memoryBytes() {
-        return 2L * envelope.bytes().size() + OPERATION_OVERHEAD_BYTES * operations.size();
+        return 2L * bytes.size() + OPERATION_OVERHEAD_BYTES * operations.size();
     }
 
     /** Gives it up if it has waited so long. */
@@ -87,7 +90,7 @@ final class OutgoingEnvelope<C> {
     }
 
     List<Asked<C>> operations() {
-        return List.copyOf(operations);
+        return Collections.unmodifiableList(operations);
     }
 
     /** Whether the answer speaks of as many operations. */
@@ -96,7 +99,7 @@ final class OutgoingEnvelope<C> {
     }
 
     boolean contains(long operation) {
-        return operation >= firstOperation() && operation < envelope.end();
+        return operation >= firstOperation() && operation < firstOperation + operations.size();
     }
 
     /** Who has waited so far; who asks again from now on waits for something new. */

@@ -23,6 +23,8 @@ public final class ReplyCollector {
     private final ToldAnswers answers;
     private final Contradictions contradictions;
     private Optional<Answer> accepted = Optional.empty();
+    private ByteString parsedLeaf = ByteString.EMPTY;
+    private Optional<EnvelopeAnswer> parsed = Optional.empty();
 
     private ReplyCollector(GroupSize size, Function<SignedReply, Decoded<Verified>> verify, boolean sequenceMatters) {
         this.size = size;
@@ -39,6 +41,15 @@ public final class ReplyCollector {
     /** For copies of an event, which happens at one sequence: the copies must agree on that as well. */
     public static ReplyCollector ofEvents(GroupSize size, Function<SignedReply, Decoded<Verified>> verify) {
         return new ReplyCollector(size, verify, true);
+    }
+
+    /** Correct replicas send equal leaves, so the last one parsed is remembered. */
+    Optional<EnvelopeAnswer> parse(ByteString leaf) {
+        if (!leaf.equals(parsedLeaf)) {
+            parsed = EnvelopeAnswer.parse(leaf);
+        }
+        parsedLeaf = leaf;
+        return parsed;
     }
 
     /** How many replicas there are to answer. */
@@ -65,9 +76,7 @@ public final class ReplyCollector {
         if (accepted.isPresent()
                 || news.isEmpty()
                 || !isSupported(news.get(), size.oneCorrect())
-                || EnvelopeAnswer.parse(reply.getLeaf())
-                        .filter(EnvelopeAnswer::settlesNothing)
-                        .isPresent()) {
+                || parse(reply.getLeaf()).filter(EnvelopeAnswer::settlesNothing).isPresent()) {
             return false;
         }
         accepted = news;

@@ -100,8 +100,13 @@ public final class ToldAnswers {
 
     /** Whether all tell of one batch, and the same of it. */
     boolean areAtOnePosition() {
-        Optional<Answer> any = stream().findFirst();
-        return any.isEmpty() || countTellers(answer -> !answer.position.equals(any.get().position)) == 0;
+        for (List<Answer> own : byReplica.values()) {
+            if (!own.isEmpty()) {
+                Position first = own.get(0).position;
+                return countTellers(answer -> !answer.position.equals(first)) == 0;
+            }
+        }
+        return true;
     }
 
     /** Checks the signatures that were not checked before; what is not signed by its replica was never said. */

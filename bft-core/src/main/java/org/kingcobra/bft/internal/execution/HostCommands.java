@@ -4,15 +4,17 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.BitSet;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.ClockReading;
 import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.OrderedRead;
 import org.kingcobra.bft.internal.wire.Rejoin;
 import org.kingcobra.bft.model.Genesis;
 
-/** The commands that the host itself executes, all from replicas. */
+/** The commands that the host itself executes: clock readings and rejoins of replicas, and ordered reads. */
 public final class HostCommands {
     /** The tag that they carry. */
     public static final int TAG = 0;
@@ -23,9 +25,11 @@ public final class HostCommands {
     private final Genesis genesis;
     private final HostState state;
     private final HostRules rules;
+    private final BiFunction<Integer, ByteString, Reply> reader;
     private final BitSet readThisBatch = new BitSet();
 
-    HostCommands(Genesis genesis, HostState state, HostRules rules) {
+    HostCommands(Genesis genesis, HostState state, HostRules rules, BiFunction<Integer, ByteString, Reply> reader) {
+        this.reader = reader;
         this.rules = rules;
         this.genesis = genesis;
         this.state = state;
@@ -47,6 +51,14 @@ public final class HostCommands {
                 .toByteString();
     }
 
+    /** What a client submits when an unordered read has failed (rule 15). */
+    public static ByteString read(int service, ByteString query) {
+        return HostCommand.newBuilder()
+                .setRead(OrderedRead.newBuilder().setService(service).setQuery(query))
+                .build()
+                .toByteString();
+    }
+
     void beginBatch() {
         readThisBatch.clear();
     }
@@ -58,7 +70,10 @@ public final class HostCommands {
                 case CLOCK_READING ->
                     readClock(command, decoded.getClockReading().getEpochMicros());
                 case REJOIN -> rejoin(command, decoded.getRejoin().getNonce());
-                case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading or a rejoin");
+                case READ ->
+                    reader.apply(
+                            decoded.getRead().getService(), decoded.getRead().getQuery());
+                case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
         } catch (InvalidProtocolBufferException e) {
             return Reply.malformed("expected a HostCommand");

@@ -48,7 +48,7 @@ public final class ReplicaHost {
     public ReplicaHost(Genesis genesis, EnvelopeReader check, List<Mount> mounts, HostRules rules) {
         Journal journal = new Journal(rules.pageBytes());
         HostState state = new HostState(genesis, journal, rules);
-        HostCommands commands = new HostCommands(genesis, state, rules);
+        HostCommands commands = new HostCommands(genesis, state, rules, this::query);
         MountedServices services = new MountedServices(mounts, journal);
         parts = new Parts(rules, check, journal, state, commands, services, new ServiceFailure.Log());
         chainHead = genesis.groupId();
@@ -112,15 +112,22 @@ public final class ReplicaHost {
      * Answers a question to one service from the state of now, unordered: what this replica says, to be believed with others'
      * ({@link org.kingcobra.bft.internal.order.FastRead}). Changes nothing.
      */
-    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     public Reply read(int tag, ByteString query) {
+        parts.journal.work().start(WorkShares.CLIENT_STEPS_MAX);
+        Reply reply = query(tag, query);
+        parts.journal.commit();
+        return reply;
+    }
+
+    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    private Reply query(int tag, ByteString query) {
         OptionalInt position = parts.services.position(tag);
         if (position.isEmpty()) {
             return Reply.refused(HostStatus.UNKNOWN_SERVICE);
         }
         int mark = parts.journal.mark();
         WorkMeter work = parts.journal.work();
-        work.start(WorkShares.CLIENT_STEPS_MAX);
+
         try {
             Reply reply = parts.services.at(position.getAsInt()).read(query);
             boolean fits = reply.result().size() <= Limits.RESULT_BYTES_MAX;
@@ -135,7 +142,6 @@ public final class ReplicaHost {
             return ServiceFailure.reply(thrown, true);
         } finally {
             parts.journal.undoTo(mark);
-            parts.journal.commit();
         }
     }
 

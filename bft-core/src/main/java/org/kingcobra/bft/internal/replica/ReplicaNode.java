@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.replica;
 
-import static org.kingcobra.bft.model.Invariants.check;
-
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -9,14 +7,12 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.order.Admission;
 import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
-import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Roster;
@@ -43,6 +39,7 @@ public final class ReplicaNode {
     private final Optional<ReplicaLog> log;
     private final WriteBarrier barrier;
     private final AwakeClock clock;
+    private final PendingReads reads;
     private final boolean isLaterLife;
     private ReplicaHost host;
     private boolean isSyncing;
@@ -61,6 +58,7 @@ public final class ReplicaNode {
                 parts.replica(), parts.order(), parts.validation().apply(() -> host), start.life());
         transfer =
                 new StateTransfer(parts.replica().membership(), parts.replica().seat(), parts.transfer());
+        reads = new PendingReads(this::host, order::readMark, parts.order().leaderTimeoutMicros());
         checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
         start.donation().ifPresent(transfer::keep);
     }
@@ -117,6 +115,7 @@ public final class ReplicaNode {
         if (!barrier.isStuck()) {
             happen(new Event.Settled());
         }
+        reads.settle(atMicros);
     }
 
     /** The sync that {@link ReplicaIo#sync} asked for is confirmed. */
@@ -168,15 +167,9 @@ public final class ReplicaNode {
         return host;
     }
 
-    /**
-     * Answers a question to one service outside the order, with what a client needs to judge how old the answer is; nothing where
-     * this replica must not answer (rule 15).
-     */
-    public Optional<FastRead.Answer> read(int tag, ByteString query) {
-        return order.readMark().map(mark -> {
-            check(mark.executed() == host.sequence(), "%s with the state of %s", mark, host.sequence());
-            return FastRead.Answer.of(mark, ReadResults.encode(host.read(tag, query)));
-        });
+    /** An unordered read. It is answered now, or in a later {@link #settle} (rule 15). */
+    public void read(PendingReads.ReadRequest request, long atMicros) {
+        reads.add(request, atMicros);
     }
 
     public ResourceUsage holdings() {

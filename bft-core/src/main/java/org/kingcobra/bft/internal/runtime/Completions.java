@@ -4,14 +4,17 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
+import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
+import org.kingcobra.bft.internal.client.ClientEffect;
 
 /**
  * Tells the callers of one client what became of their operations: in order, on a thread on which callbacks may block. Where one does,
@@ -23,13 +26,14 @@ final class Completions {
 
     private final GroupAccess group;
     private final Room room;
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Outcomes> waiting = new ArrayDeque<>();
     private boolean running;
-    private boolean moved;
+    private @Nullable Outcomes seen;
+    private int seenNext;
     private boolean watched;
 
     /** Whose turn it is: a thread that was relieved takes no further one. */
-    private long turn;
+    private volatile long turn;
 
     /** @param room that operations have taken */
     Completions(GroupAccess group, Room room) {
@@ -37,20 +41,59 @@ final class Completions {
         this.room = room;
     }
 
-    void answer(Awaited caller, OperationId operation, Reply reply) {
-        complete(caller, reply.result().size(), future -> tell(future, operation, reply));
+    /** The outcomes of one envelope. A thread that relieves another one continues at {@code next}. */
+    private record Outcomes(
+            List<Awaited> callers, long bytes, ObjIntConsumer<CompletableFuture<Reply>> outcome, AtomicInteger next) {}
+
+    void answer(ClientEffect.Answered<Awaited> answered) {
+        long resultBytes = 0;
+        for (Reply reply : answered.replies()) {
+            resultBytes += reply.result().size();
+        }
+        complete(
+                answered.callers(),
+                resultBytes,
+                (future, i) -> tell(
+                        future,
+                        following(answered.first(), i),
+                        answered.replies().get(i)));
+    }
+
+    void answer(Awaited caller, Reply reply) {
+        complete(List.of(caller), reply.result().size(), (future, i) -> future.complete(reply));
     }
 
     void fail(List<Awaited> callers, ClientException reason) {
-        callers.forEach(caller -> fail(caller, reason));
+        complete(callers, 0, (future, i) -> future.completeExceptionally(reason));
     }
 
-    void fail(Awaited caller, ClientException reason) {
-        complete(caller, 0, future -> future.completeExceptionally(reason));
+    void fail(ClientEffect.Overdue<Awaited> overdue, long waitedMillis) {
+        complete(overdue.callers(), 0, (future, i) -> {
+            OperationId operation = following(overdue.first(), i);
+            future.completeExceptionally(
+                    overdue.wasOverloaded()
+                            ? IndeterminateOutcomeException.overloaded(operation, waitedMillis)
+                            : IndeterminateOutcomeException.unanswered(operation, waitedMillis));
+        });
+    }
+
+    void fail(ClientEffect.Undecided<Awaited> undecided) {
+        int n = group.genesis().size().n();
+        fail(undecided.callers(), new NoQuorumReplyException(undecided.first(), n));
+    }
+
+    static CompletableFuture<Reply> completed(OperationId operation, Reply reply) {
+        CompletableFuture<Reply> future = new CompletableFuture<>();
+        tell(future, operation, reply);
+        return future;
+    }
+
+    private static OperationId following(OperationId first, int index) {
+        return new OperationId(first.client(), first.number() + index);
     }
 
     /** What an operation came to, or that nobody knows any more. */
-    static void tell(CompletableFuture<Reply> waiting, OperationId operation, Reply reply) {
+    private static void tell(CompletableFuture<Reply> waiting, OperationId operation, Reply reply) {
         if (reply.is(HostStatus.EXPIRED)) {
             waiting.completeExceptionally(IndeterminateOutcomeException.forgotten(operation));
         } else if (reply.is(HostStatus.RESULT_FORGOTTEN)) {
@@ -60,21 +103,27 @@ final class Completions {
         }
     }
 
-    /** Operation and result take room until its callbacks begin to run: a program with slow callbacks has to wait. */
-    private void complete(Awaited caller, long resultBytes, Consumer<CompletableFuture<Reply>> outcome) {
-        if (caller.blocking()) {
-            room.give(caller.bytes());
-            outcome.accept(caller.reply());
-            return;
+    /** An envelope's operations and results take room until its callbacks begin, so slow callbacks slow the program. */
+    private void complete(List<Awaited> callers, long resultBytes, ObjIntConsumer<CompletableFuture<Reply>> outcome) {
+        long bytes = resultBytes;
+        boolean hasCallbacks = false;
+        for (int i = 0; i < callers.size(); i++) {
+            Awaited caller = callers.get(i);
+            if (caller.blocking()) {
+                room.give(caller.bytes());
+                outcome.accept(caller.reply(), i);
+            } else {
+                bytes += caller.bytes();
+                hasCallbacks = true;
+            }
         }
-        room.grow(resultBytes);
-        add(() -> {
-            room.give(caller.bytes() + resultBytes);
-            outcome.accept(caller.reply());
-        });
+        if (hasCallbacks) {
+            room.grow(resultBytes);
+            add(new Outcomes(callers, bytes, outcome, new AtomicInteger()));
+        }
     }
 
-    private void add(Runnable completion) {
+    private void add(Outcomes completion) {
         synchronized (this) {
             waiting.add(completion);
             if (running) {
@@ -105,8 +154,11 @@ final class Completions {
     private void look() {
         boolean isStuck;
         synchronized (this) {
-            isStuck = running && !moved && !waiting.isEmpty();
-            moved = false;
+            Outcomes first = waiting.peek();
+            int next = first == null ? 0 : first.next().get();
+            isStuck = first != null && first == seen && next == seenNext;
+            seen = first;
+            seenNext = next;
             watched = false;
             if (running) {
                 watch();
@@ -118,17 +170,29 @@ final class Completions {
     }
 
     private void run(long mine) {
-        for (Runnable next = take(mine); next != null; next = take(mine)) {
-            next.run();
+        for (Outcomes envelope = take(mine); envelope != null; envelope = take(mine)) {
+            while (mine == turn) {
+                int i = envelope.next().getAndIncrement();
+                if (i >= envelope.callers().size()) {
+                    break;
+                }
+                if (i == 0) {
+                    room.give(envelope.bytes());
+                }
+                envelope.outcome().accept(envelope.callers().get(i).reply(), i);
+            }
         }
     }
 
-    private synchronized @Nullable Runnable take(long mine) {
+    private synchronized @Nullable Outcomes take(long mine) {
         if (mine != turn) {
             return null;
         }
-        moved = true;
-        Runnable next = waiting.poll();
+        Outcomes next = waiting.peek();
+        if (next != null && next.next().get() >= next.callers().size()) {
+            waiting.remove();
+            next = waiting.peek();
+        }
         running = next != null;
         return next;
     }

@@ -27,13 +27,13 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
-import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.HeapShares.PayloadLimit;
-import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -131,7 +131,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
             long next = nextNumbers.getOrDefault(identity.id(), firstNumber);
             GroupClient client = new GroupClient(this, options, identity, operationRoom, next);
             clients.put(identity.id(), client);
-            replicas.forEach(replica -> replica.replies.attach(identity.id(), client::receive));
+            replicas.forEach(replica -> replica.replies.attach(identity.id(), client));
             if (stops.isGroupStopped()) {
                 client.endSoon(stops::reason);
             }
@@ -228,8 +228,29 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     }
 
     @Override
-    public Decoded<Verified> verify(SignedReply reply) {
-        return SignedReplies.verifyAnswer(reply, genesis, Ed25519.fastest());
+    public void submitTo(int replica, ByteString envelope) {
+        engine.submit(replica, envelope);
+    }
+
+    @Override
+    public boolean readsUnordered() {
+        return engine instanceof SmartEngine;
+    }
+
+    @Override
+    public void read(GroupClient client, ClientEffect.SendRead<?> read) {
+        if (replicas.get(read.replica()) instanceof SmartReplica replica) {
+            replica.receive(new Inbox.Input.Query(new PendingReads.ReadRequest(
+                    client.id(),
+                    read.minimum(),
+                    read.query(),
+                    answer -> replica.replies.notice(client, new Notice.ReadReply(read.number(), answer)))));
+        }
+    }
+
+    @Override
+    public SignatureCheck signatures() {
+        return Ed25519.fastest();
     }
 
     @Override

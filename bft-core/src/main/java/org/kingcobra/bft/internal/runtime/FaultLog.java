@@ -5,15 +5,18 @@ import com.google.common.collect.MultimapBuilder;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaFault.Kind;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,21 +25,30 @@ final class FaultLog {
     private static final Logger LOG = LoggerFactory.getLogger(FaultLog.class);
     static final int FAULTS_OF_A_KIND_MAX = 100;
 
+    private static final long OVERLOAD_LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final ClientId client;
     private final GroupAccess group;
-    private final ListMultimap<Slot, ReplicaFault> faults = MultimapBuilder.treeKeys(
-                    Comparator.comparing(Slot::replica).thenComparing(Slot::kind))
+    private final ListMultimap<FaultKey, ReplicaFault> faults = MultimapBuilder.treeKeys(
+                    Comparator.comparing(FaultKey::replica).thenComparing(FaultKey::kind))
             .arrayListValues()
             .build();
     private long bytes;
     private final AtomicLong unsigned = new AtomicLong();
+
+    /** Each replica's last valid signature. All replies of a batch carry the same one, so it is checked once. */
+    private final Map<ClientId, ValidSignature> lastValid = new ConcurrentHashMap<>();
+
+    private record ValidSignature(Digest digest, ByteString signature) {}
+
+    private long overloadLoggedNanos = System.nanoTime() - OVERLOAD_LOG_NANOS;
 
     FaultLog(ClientId client, GroupAccess group) {
         this.client = client;
         this.group = group;
     }
 
-    private record Slot(int replica, Kind kind) {}
+    private record FaultKey(int replica, Kind kind) {}
 
     synchronized void add(ReplicaFault fault) {
         long size = fault.evidence().size();
@@ -45,13 +57,13 @@ final class FaultLog {
         }
         int known = count(fault.replica(), fault.kind());
         if (known == 0 || (known < FAULTS_OF_A_KIND_MAX && bytes + size <= group.pastBytesMax())) {
-            faults.put(new Slot(fault.replica(), fault.kind()), fault);
+            faults.put(new FaultKey(fault.replica(), fault.kind()), fault);
             bytes += size;
         }
     }
 
     private synchronized int count(int replica, Kind kind) {
-        return faults.get(new Slot(replica, kind)).size();
+        return faults.get(new FaultKey(replica, kind)).size();
     }
 
     synchronized List<ReplicaFault> list() {
@@ -64,7 +76,7 @@ final class FaultLog {
                 >= FAULTS_OF_A_KIND_MAX) {
             return; // what it goes on to send costs no signature check
         }
-        boolean isNonsense = SignedReplies.signerOfNonsense(reply, group.genesis(), Ed25519.fastest())
+        boolean isNonsense = SignedReplies.signerOfNonsense(reply, group.genesis(), this::isSigned)
                 .filter(signer -> signer == replica)
                 .isPresent();
         boolean isSigned = isNonsense
@@ -80,11 +92,32 @@ final class FaultLog {
 
     /** Checks an answer against the replicas' keys. Nobody can be blamed for one that fails: anybody could have made it. */
     Decoded<Verified> verify(SignedReply reply) {
-        Decoded<Verified> checked = group.verify(reply);
+        Decoded<Verified> checked = SignedReplies.verifyAnswer(reply, group.genesis(), this::isSigned);
         if (checked instanceof Decoded.Invalid<Verified> invalid && unsigned.incrementAndGet() == 1) {
             LOG.warn("{} drops answers that no replica has signed; of the first: {}", client, invalid.reason());
         }
         return checked;
+    }
+
+    private boolean isSigned(ClientId replica, Digest digest, ByteString signature) {
+        ValidSignature claimed = new ValidSignature(digest, signature);
+        if (claimed.equals(lastValid.get(replica))) {
+            return true;
+        }
+        boolean isValid = group.signatures().verify(replica, digest, signature);
+        if (isValid) {
+            lastValid.put(replica, claimed);
+        }
+        return isValid;
+    }
+
+    /** Logs at once, and then at most every ten seconds. */
+    synchronized void overloaded(String reasons) {
+        long now = System.nanoTime();
+        if (now - overloadLoggedNanos >= OVERLOAD_LOG_NANOS) {
+            overloadLoggedNanos = now;
+            LOG.warn("the group is overloaded, so {} sends less and resends what was refused ({})", client, reasons);
+        }
     }
 
     /** How many answers were dropped since no replica has signed them. */

@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.model.Genesis;
 
 /** What a client needs of its group. */
@@ -22,8 +21,16 @@ interface GroupAccess {
     /** The number with which a client goes on that has nothing on its way, also one that the group has forgotten. */
     long freshOperation();
 
-    /** Checks a reply against the replicas' keys. */
-    Decoded<Verified> verify(SignedReply reply);
+    /** Hands an envelope to one replica; does not wait. */
+    void submitTo(int replica, ByteString envelope);
+
+    /** Whether the engine's replicas answer unordered reads. */
+    boolean readsUnordered();
+
+    /** Hands an unordered read to one replica; does not wait. */
+    void read(GroupClient client, ClientEffect.SendRead<?> read);
+
+    SignatureCheck signatures();
 
     /** Where clients work off what they hear. */
     Executor workers();

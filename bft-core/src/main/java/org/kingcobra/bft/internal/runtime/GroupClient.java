@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -9,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
@@ -19,13 +22,13 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
-import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -37,24 +40,31 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * The client of an embedded group: {@link ClientCore} with threads, a clock and futures. The core is guarded by {@code lock}, and its
- * effects are performed outside; replies are processed one at a time on a pool.
+ * effects are performed outside. Replies are processed one at a time, on a pool unless the client is lightly loaded.
  */
-final class GroupClient implements Client {
+final class GroupClient implements Client, ReplySink {
+    /** A larger reply would keep a replica's thread too long. */
+    private static final int INLINE_BYTES_MAX = 4 << 10;
+
+    private static final long READ_TRY_MICROS = 125_000;
+
     private final GroupAccess group;
     private final ClientOptions options;
     private final Identity identity;
     private final Room room;
     private final Executor mailbox;
     private final Completions completions;
-    private final Object lock = new Object();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final AtomicInteger mailed = new AtomicInteger();
     private final ClientCore<Awaited> core;
     private final FaultLog faults;
     private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private boolean lingering;
+    private long wakeMicros = Long.MAX_VALUE;
     /** Why it sends nothing any more. */
     private @Nullable Supplier<ClientException> end;
 
-    private boolean closed;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
      * @param room for operations that are not answered
@@ -68,7 +78,7 @@ final class GroupClient implements Client {
         this.mailbox = MoreExecutors.newSequentialExecutor(group.workers());
         this.completions = new Completions(group, room);
         this.faults = new FaultLog(identity.id(), group);
-        this.core = new ClientCore<>(new Surroundings(), settings(), identity, firstNumber);
+        this.core = new ClientCore<>(new Io(), settings(), identity, firstNumber);
     }
 
     private ClientCore.Settings settings() {
@@ -77,11 +87,12 @@ final class GroupClient implements Client {
                 options.envelopeOperations(),
                 Math.min(options.envelopeBytes(), group.payloadLimit().bytes()),
                 TimeUnit.MILLISECONDS.toMicros(options.retryMillis()),
-                TimeUnit.MILLISECONDS.toMicros(options.timeoutMillis()));
+                TimeUnit.MILLISECONDS.toMicros(options.timeoutMillis()),
+                group.readsUnordered() ? READ_TRY_MICROS : 0);
     }
 
     /** What the core asks for. */
-    private final class Surroundings implements ClientCore.Surroundings<Awaited> {
+    private final class Io implements ClientCore.ClientIo<Awaited> {
         @Override
         public Genesis genesis() {
             return group.genesis();
@@ -112,55 +123,73 @@ final class GroupClient implements Client {
         return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
     }
 
-    /** Lets the core do something, and does what it wants. */
-    private void act(Consumer<ClientCore<Awaited>> step) {
-        var unused = actAndGet(unlocked -> {
-            step.accept(unlocked);
-            return true;
-        });
+    /** Runs a step of the core and performs its effects. */
+    private void act(Runnable step) {
+        lock.lock();
+        try {
+            step.run();
+        } finally {
+            unlockAndPerform();
+        }
     }
 
-    private <T> T actAndGet(Function<ClientCore<Awaited>, T> step) {
-        T result;
-        List<ClientEffect<Awaited>> effects;
-        synchronized (lock) {
-            result = step.apply(core);
-            effects = core.takeEffects();
+    private <T> T actAndGet(Supplier<T> step) {
+        lock.lock();
+        try {
+            return step.get();
+        } finally {
+            unlockAndPerform();
         }
-        effects.forEach(
-                effect -> Workers.guarded(() -> perform(effect))); // one that fails keeps no caller from its answer
-        return result;
+    }
+
+    private void unlockAndPerform() {
+        List<ClientEffect<Awaited>> effects;
+        try {
+            effects = core.takeEffects();
+            long wanted = core.nextShortWakeMicros();
+            if (wanted < wakeMicros) {
+                wakeMicros = wanted;
+                group.later(() -> act(() -> wake(wanted)), TimeUnit.MICROSECONDS.toNanos(wanted - nowMicros()));
+            }
+        } finally {
+            lock.unlock();
+        }
+        for (ClientEffect<Awaited> effect : effects) {
+            Workers.guarded(() -> perform(effect)); // one that fails keeps no caller from its answer
+        }
+    }
+
+    private void wake(long wanted) {
+        if (wanted == wakeMicros) {
+            wakeMicros = Long.MAX_VALUE;
+            core.tick(Math.max(wanted, nowMicros()));
+        }
     }
 
     private void perform(ClientEffect<Awaited> effect) {
         if (effect instanceof ClientEffect.Send<Awaited> send) {
-            group.submitToAll(send.envelope().bytes());
+            group.submitToAll(send.envelope());
         } else if (effect instanceof ClientEffect.Answered<Awaited> answered) {
-            for (int i = 0; i < answered.callers().size(); i++) {
-                completions.answer(
-                        answered.callers().get(i),
-                        following(answered.first(), i),
-                        answered.replies().get(i));
-            }
+            completions.answer(answered);
+        } else if (effect instanceof ClientEffect.SendRead<Awaited> read) {
+            group.read(this, read);
+        } else if (effect instanceof ClientEffect.ReadDone<Awaited> read) {
+            completions.answer(read.caller(), read.reply());
+        } else if (effect instanceof ClientEffect.Repeat<Awaited> repeat) {
+            group.submitToAll(repeat.envelope());
+        } else if (effect instanceof ClientEffect.Resend<Awaited> resend) {
+            group.submitTo(resend.replica(), resend.envelope());
+        } else if (effect instanceof ClientEffect.Overloaded<Awaited> overloaded) {
+            faults.overloaded(overloaded.reasons());
         } else if (effect instanceof ClientEffect.Undecided<Awaited> undecided) {
-            int n = group.genesis().size().n();
-            completions.fail(undecided.callers(), new NoQuorumReplyException(undecided.first(), n));
+            completions.fail(undecided);
         } else if (effect instanceof ClientEffect.Overdue<Awaited> overdue) {
-            for (int i = 0; i < overdue.callers().size(); i++) {
-                OperationId operation = following(overdue.first(), i);
-                completions.fail(
-                        overdue.callers().get(i),
-                        IndeterminateOutcomeException.unanswered(operation, options.timeoutMillis()));
-            }
+            completions.fail(overdue, options.timeoutMillis());
         } else if (effect instanceof ClientEffect.Blame<Awaited> blame) {
             faults.add(blame.fault());
         } else if (effect instanceof ClientEffect.Unasked<Awaited> unasked) {
             faults.judge(unasked.replica(), unasked.reply());
         }
-    }
-
-    private static OperationId following(OperationId first, int index) {
-        return new OperationId(first.client(), first.number() + index);
     }
 
     @Override
@@ -175,33 +204,44 @@ final class GroupClient implements Client {
 
     /** Higher than any operation number that was used. */
     long nextNumber() {
-        synchronized (lock) {
-            return core.nextNumber();
-        }
+        return actAndGet(core::nextNumber);
+    }
+
+    @Override
+    public boolean isGroupOverloaded() {
+        return actAndGet(core::isOverloaded);
     }
 
     @Override
     public CompletableFuture<Reply> submit(int service, ByteString payload) {
-        return submit(service, payload, false).reply();
+        return start(new RequestedOperation(service, payload), /* isRead= */ false, /* blocking= */ false)
+                .reply();
     }
 
-    private Awaited submit(int service, ByteString payload, boolean blocking) {
-        group.payloadLimit().check(payload);
-        RequestedOperation operation = new RequestedOperation(service, payload);
+    @Override
+    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+        return start(new RequestedOperation(service, query), /* isRead= */ true, /* blocking= */ false)
+                .reply();
+    }
+
+    private Awaited start(RequestedOperation operation, boolean isRead, boolean blocking) {
+        group.payloadLimit().check(operation.payload());
         Awaited caller = Awaited.of(operation, blocking);
         room.takeInTime(caller.bytes(), options.timeoutMillis());
-        act(open -> {
+        lock.lock();
+        try {
             if (end != null) {
                 room.give(caller.bytes());
                 throw end.get();
-            }
-            open.add(operation, caller);
-            if (options.lingerMicros() > 0 && !open.isFull()) {
-                linger();
+            } else if (isRead) {
+                core.read(operation, caller, nowMicros());
             } else {
-                open.flush(nowMicros());
+                core.add(operation, caller);
+                flushOrLinger();
             }
-        });
+        } finally {
+            unlockAndPerform();
+        }
         return caller;
     }
 
@@ -211,26 +251,37 @@ final class GroupClient implements Client {
         }
     }
 
-    private void linger() {
-        if (!lingering) {
+    private void flushOrLinger() {
+        if (options.lingerMicros() == 0 || core.isFull()) {
+            if (core.canSend()) {
+                core.flush(nowMicros());
+            }
+        } else if (!lingering) {
             lingering = true;
-            group.later(this::endLinger, TimeUnit.MICROSECONDS.toNanos(options.lingerMicros()));
+            group.later(() -> act(this::endLinger), TimeUnit.MICROSECONDS.toNanos(options.lingerMicros()));
         }
     }
 
     private void endLinger() {
-        act(open -> {
-            lingering = false;
-            open.flush(nowMicros());
-        });
+        lingering = false;
+        core.flush(nowMicros());
     }
 
     @Override
     public Reply execute(int service, ByteString payload) {
+        return call(new RequestedOperation(service, payload), /* isRead= */ false);
+    }
+
+    @Override
+    public Reply read(int service, ByteString query) {
+        return call(new RequestedOperation(service, query), /* isRead= */ true);
+    }
+
+    private Reply call(RequestedOperation requested, boolean isRead) {
         if (Thread.currentThread().isInterrupted()) {
             throw new NotSentException("the thread was interrupted before");
         }
-        Awaited operation = submit(service, payload, true);
+        Awaited operation = start(requested, isRead, /* blocking= */ true);
         try {
             return Awaited.await(operation.reply());
         } catch (InterruptedException e) {
@@ -241,14 +292,13 @@ final class GroupClient implements Client {
 
     /** Nobody waits for the operation any more: says what may be concluded, unless it was answered at this moment. */
     private Reply abandon(Awaited caller) {
-        Optional<OperationId> operation;
-        synchronized (lock) {
+        Optional<OperationId> operation = actAndGet(() -> {
             if (core.withdraw(caller)) {
                 room.give(caller.bytes());
-                throw new NotSentException("interrupted while earlier operations were awaited");
+                throw new NotSentException("interrupted before the operation left for ordering");
             }
-            operation = core.abandon(caller);
-        }
+            return core.abandon(caller);
+        });
         if (operation.isPresent()) {
             throw IndeterminateOutcomeException.interrupted(operation.get());
         }
@@ -257,31 +307,53 @@ final class GroupClient implements Client {
 
     @Override
     public CompletableFuture<Reply> retry(OperationId operation) {
-        return actAndGet(open -> {
-            Optional<Reply> late = open.lateReply(operation);
+        return actAndGet(() -> {
+            Optional<Reply> late = core.lateReply(operation);
             if (late.isPresent()) {
-                CompletableFuture<Reply> reply = new CompletableFuture<>();
-                Completions.tell(reply, operation, late.get());
-                return reply;
+                return Completions.completed(operation, late.get());
             }
             checkOpen();
-            return open.retry(operation, nowMicros()).reply();
+            return core.retry(operation, nowMicros()).reply();
         });
     }
 
-    /** Called on a replica's thread. */
-    void receive(int replica, SignedReply reply) {
-        mailbox.execute(() -> act(open -> open.receive(replica, reply, nowMicros())));
+    @Override
+    public void receive(int replica, SignedReply reply) {
+        deliver(() -> core.receive(replica, reply, nowMicros()), reply.getLeaf().size() <= INLINE_BYTES_MAX);
+    }
+
+    @Override
+    public void notice(int replica, Notice notice) {
+        deliver(() -> core.receive(replica, notice, nowMicros()), false);
+    }
+
+    /** A lone call saves a thread hand-over: the replica's thread does the step, if it need not wait or overtake. */
+    private void deliver(Runnable step, boolean isSmall) {
+        if (isSmall && mailed.get() == 0 && lock.tryLock()) {
+            try {
+                if (core.isLightlyLoaded()) {
+                    Workers.guarded(step);
+                    return;
+                }
+            } finally {
+                unlockAndPerform();
+            }
+        }
+        mailed.incrementAndGet();
+        mailbox.execute(() -> act(() -> {
+            mailed.decrementAndGet();
+            step.run();
+        }));
     }
 
     /** Sends again what is unanswered, and gives up on what waited too long. Called by the group's timer. */
     void onTimer(long nowNanos) {
-        act(open -> open.tick(TimeUnit.NANOSECONDS.toMicros(nowNanos)));
+        act(() -> core.tick(TimeUnit.NANOSECONDS.toMicros(nowNanos)));
     }
 
     @Override
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        synchronized (lock) {
+        return actAndGet(() -> {
             checkOpen();
             TopicSubscription subscription = new TopicSubscription(topic, listener, group, faults);
             subscriptions.add(subscription);
@@ -289,24 +361,18 @@ final class GroupClient implements Client {
                 subscription.close();
                 subscriptions.remove(subscription);
             };
-        }
+        });
     }
 
     @Override
     public List<ReplicaFault> faults() {
-        return ImmutableList.<ReplicaFault>builder()
-                .addAll(faults.list())
-                .addAll(group.reported())
-                .build();
+        return ImmutableList.copyOf(Iterables.concat(faults.list(), group.reported()));
     }
 
     @Override
     public void close() {
-        synchronized (lock) {
-            if (closed) {
-                return;
-            }
-            closed = true;
+        if (closed.getAndSet(true)) {
+            return;
         }
         end(GroupClosedException::new);
         subscriptions.forEach(TopicSubscription::close);
@@ -321,11 +387,10 @@ final class GroupClient implements Client {
 
     /** Sends nothing any more, and tells everybody who waits why. */
     private void end(Supplier<ClientException> reason) {
-        List<Awaited> unanswered;
-        synchronized (lock) {
+        List<Awaited> unanswered = actAndGet(() -> {
             end = reason;
-            unanswered = core.takeCallers();
-        }
+            return core.takeCallers();
+        });
         completions.fail(unanswered, reason.get());
     }
 }

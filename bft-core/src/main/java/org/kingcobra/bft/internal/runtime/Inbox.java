@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.model.Limits;
 
 /**
  * What waits for one replica's thread. Messages of replicas and requests of clients have room of their own, so that a crowd of clients
- * keeps no vote out. What finds no room is dropped: replicas repeat themselves, and clients retry.
+ * keeps no vote out. What finds no room is dropped: replicas repeat themselves, and clients get BUSY.
  */
 final class Inbox {
     /** Something that is to happen to a replica. */
@@ -23,6 +25,9 @@ final class Inbox {
 
         /** An envelope, or what a client sends in place of one. */
         record Request(ByteString bytes) implements Input {}
+
+        /** An unordered read. It counts as a request of the largest size that a read may have. */
+        record Query(PendingReads.ReadRequest request) implements Input {}
     }
 
     private final long bytesMax;
@@ -63,6 +68,9 @@ final class Inbox {
         } else if (input instanceof Input.Request request) {
             requestBytes += request.bytes().size();
             return requestBytes <= bytesMax || giveBack(0, request.bytes().size());
+        } else if (input instanceof Input.Query) {
+            requestBytes += Limits.UNORDERED_QUERY_BYTES_MAX;
+            return requestBytes <= bytesMax || giveBack(0, Limits.UNORDERED_QUERY_BYTES_MAX);
         }
         return true;
     }

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
 import java.util.function.Consumer;
+import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**
@@ -25,4 +26,9 @@ public interface Links {
 
     /** What a replica answers, or tells a subscriber. */
     void answer(int from, SignedReply reply, Consumer<SignedReply> client);
+
+    /** An unsigned message of a replica to a client. */
+    default void notice(int from, Notice notice, Consumer<Notice> client) {
+        client.accept(notice);
+    }
 }

@@ -1,16 +1,16 @@
 package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.order.Admission;
 import org.kingcobra.bft.internal.runtime.EmbeddedReplica.Member;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
@@ -43,22 +43,27 @@ final class ReplySender {
 
     /** Signs the batch once, and only if somebody listens. */
     void send(Execution execution) {
-        List<Integer> wanted = new ArrayList<>();
-        for (int leaf = 0; leaf < execution.leaves().size(); leaf++) {
-            if (!sinks(execution.leaves().get(leaf)).isEmpty()) {
-                wanted.add(leaf);
-            }
-        }
-        if (wanted.isEmpty()) {
-            return;
-        }
         ByteString attestation = SignedReplies.attestation(genesis, replica, execution);
-        ByteString signature = SignedReplies.sign(identity, attestation);
-        for (int leaf : wanted) {
+        ByteString signature = ByteString.EMPTY;
+        for (int leaf = 0; leaf < execution.leaves().size(); leaf++) {
             for (ReplySink sink : sinks(execution.leaves().get(leaf))) {
+                signature = signature.isEmpty() ? SignedReplies.sign(identity, attestation) : signature;
                 send(sink, SignedReplies.reply(execution, leaf, attestation, signature));
             }
         }
+    }
+
+    /** Answers BUSY if the replica had no room for the envelope. */
+    void admitted(ByteString envelope, Admission admission) {
+        if (admission.outcome() == Admission.Outcome.BUSY) {
+            Notice.Busy.of(envelope, admission.reason())
+                    .ifPresent(busy ->
+                            Optional.ofNullable(clients.get(busy.client())).ifPresent(sink -> notice(sink, busy)));
+        }
+    }
+
+    void notice(ReplySink sink, Notice notice) {
+        links.notice(replica, notice, received -> sink.notice(replica, received));
     }
 
     /** Answers a client again that has missed the answer of the batch. */
@@ -70,7 +75,7 @@ final class ReplySender {
     }
 
     private void send(ReplySink sink, SignedReply reply) {
-        links.answer(replica, reply, received -> sink.accept(replica, received));
+        links.answer(replica, reply, received -> sink.receive(replica, received));
     }
 
     private Set<ReplySink> sinks(Execution.Answer answer) {

@@ -67,6 +67,8 @@ final class Room {
 
     synchronized void give(long bytes) {
         taken -= bytes;
-        notifyAll();
+        if (!waiting.isEmpty()) {
+            notifyAll();
+        }
     }
 }

@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.order.Admission;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.EvidenceCodec;
 import org.kingcobra.bft.internal.order.Membership;
@@ -122,8 +123,9 @@ final class SmartReplica extends EmbeddedReplica {
 
     void receive(Input input) {
         Run current = run;
-        if (current != null && current.isAlive) { // else it is lost, as on any link
-            var unused = current.inbox.put(input); // what finds no room is repeated
+        boolean isFull = current != null && current.isAlive && !current.inbox.put(input);
+        if (isFull && input instanceof Input.Request request) { // other lost inputs are repeated
+            replies.admitted(request.bytes(), Admission.busy("its inbox is full"));
         }
     }
 
@@ -267,6 +269,8 @@ final class SmartReplica extends EmbeddedReplica {
             } else if (input instanceof Input.Frame frame) {
                 MessageCodec.decode(frame.bytes())
                         .ifPresent(message -> node.receive(frame.from(), message, nowMicros()));
+            } else if (input instanceof Input.Query query) {
+                node.read(query.request(), nowMicros());
             } else if (input instanceof Input.Link link) {
                 node.linked(link.peer(), nowMicros());
             } else if (input instanceof Input.Task task) {
@@ -280,7 +284,7 @@ final class SmartReplica extends EmbeddedReplica {
             if (answer.isPresent()) {
                 replies.sendAgain(answer.get());
             } else {
-                node.submit(envelope, nowMicros());
+                replies.admitted(envelope, node.submit(envelope, nowMicros()));
             }
         }
 

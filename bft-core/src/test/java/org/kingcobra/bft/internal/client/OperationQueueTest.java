@@ -11,10 +11,10 @@ import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.Limits;
 
 class OperationQueueTest {
-    private static final ClientCore.Settings WIDE = new ClientCore.Settings(8, 1_024, 1_000, 1_000, 1_000);
+    private static final ClientCore.Settings WIDE = new ClientCore.Settings(8, 1_024, 1_000, 1_000, 1_000, 0);
 
     private final OperationQueue<String> queue =
-            new OperationQueue<>(new ClientCore.Settings(1, 3, 140, 1_000, 1_000), 1);
+            new OperationQueue<>(new ClientCore.Settings(1, 3, 140, 1_000, 1_000, 0), 1);
 
     @Test
     void anEnvelopeHoldsNoMoreOperationsThanItsLimit() {
@@ -48,7 +48,8 @@ class OperationQueueTest {
 
     @Test
     void anEnvelopeIsNeverLargerThanTheGroupCanCarry() {
-        OperationQueue<String> narrow = new OperationQueue<>(new ClientCore.Settings(8, 1_024, 100, 1_000, 1_000), 1);
+        OperationQueue<String> narrow =
+                new OperationQueue<>(new ClientCore.Settings(8, 1_024, 100, 1_000, 1_000, 0), 1);
         for (int i = 0; i < 4; i++) {
             narrow.add(operation(30));
         }

@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.model.Digest;
@@ -42,13 +46,7 @@ class ReplicaNodeTest {
         assertAllAreEqual();
         assertFalse(fourth.node().isLaterLife());
         assertTrue(fourth.node().toString().contains("stable 8"), fourth.node()::toString);
-        assertEquals(
-                9,
-                fourth.node()
-                        .read(Mount.FIRST_TAG, ByteString.EMPTY)
-                        .orElseThrow()
-                        .mark()
-                        .executed());
+        assertEquals(9, read(fourth.node()).orElseThrow().mark().executed());
     }
 
     @Test
@@ -106,7 +104,7 @@ class ReplicaNodeTest {
         fourth.said.clear();
         fourth.start(Durability.DURABLE);
         assertTrue(fourth.node().isLaterLife());
-        assertEquals(Optional.empty(), fourth.node().read(Mount.FIRST_TAG, ByteString.EMPTY));
+        assertEquals(Optional.empty(), read(fourth.node()));
         bench.pass(SECOND_MICROS);
         assertTrue(fourth.rejoins > 0);
         assertTrue(fourth.node().takesPart());
@@ -182,5 +180,12 @@ class ReplicaNodeTest {
             }
             assertAllAreEqual();
         }
+    }
+
+    private static Optional<FastRead.Answer> read(ReplicaNode node) {
+        List<FastRead.Answer> answers = new ArrayList<>();
+        RequestedOperation query = new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY);
+        node.read(new PendingReads.ReadRequest(Identities.wellKnown("reader").id(), 0, query, answers::add), 0);
+        return answers.stream().findFirst();
     }
 }

@@ -15,9 +15,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.Limits;
 
 /** Programs may block in callbacks, be interrupted, and close a group from anywhere. */
 abstract class CallersContract extends FaultyReplicaContract {
@@ -160,5 +162,40 @@ abstract class CallersContract extends FaultyReplicaContract {
         other.crash(0);
         closed.join();
         assertNoThreadBeside(before);
+    }
+
+    @Test
+    void aReadSeesEveryCompletedCommandAndChangesNothing() {
+        ByteString orderedQuery = ByteString.copyFrom(new byte[Limits.UNORDERED_QUERY_BYTES_MAX + 1]);
+        try (ContractGroup contract = start();
+                Client writer = contract.client();
+                Client reader = contract.client()) {
+            for (int lines = 1; lines <= 10; lines++) {
+                if (lines == 6 && contract.group.guarantees().crashes() > 0) {
+                    contract.crash(replicas() - 1);
+                }
+                writer.execute(Chronicle.TAG, Chronicle.line("line " + lines));
+                assertEquals(Reply.done(Integer.toString(lines)), reader.read(Chronicle.TAG, ByteString.EMPTY));
+                assertEquals(
+                        Reply.done(Integer.toString(lines)),
+                        reader.submitRead(Chronicle.TAG, orderedQuery).join());
+            }
+            assertTrue(reader.read(77, ByteString.EMPTY).is(HostStatus.UNKNOWN_SERVICE));
+            assertTrue(reader.read(77, orderedQuery).is(HostStatus.UNKNOWN_SERVICE));
+            assertOneHistory(contract, 10);
+        }
+    }
+
+    /** A stalled machine may make a read fall back, so not every read is required to stay unordered. */
+    @Test
+    void onlyTheDefaultEngineReadsWithoutOrdering() {
+        try (ContractGroup contract = start();
+                Client reader = contract.client()) {
+            long before = contract.settled().get(0).sequence();
+            for (int i = 0; i < 20; i++) {
+                reader.read(Chronicle.TAG, ByteString.EMPTY).orThrow();
+            }
+            assertEquals(engine().engine().isEmpty(), contract.settled().get(0).sequence() - before < 20);
+        }
     }
 }

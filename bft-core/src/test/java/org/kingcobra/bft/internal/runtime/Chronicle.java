@@ -69,6 +69,14 @@ public final class Chronicle implements Service {
                 .orElse(Reply.malformed("expected line:TEXT, time: or answer:BYTES"));
     }
 
+    /** Counts the lines. It also writes one, which the replica must undo. */
+    @Override
+    public Reply read(ByteString query) {
+        long count = lines.size();
+        lines.put(count, "written by a read");
+        return Reply.done(Long.toString(count));
+    }
+
     private static long call(long depth) {
         return depth == 0 ? 0 : 1 + call(depth - 1);
     }

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
 
@@ -25,6 +24,9 @@ final class FakeGroup implements GroupAccess {
     long eventBytesMax = 64L << 20;
     boolean detached;
     long fresh = 1;
+    int signatureChecks;
+    final List<Integer> resentTo = new ArrayList<>();
+    final List<ClientEffect.SendRead<?>> reads = new ArrayList<>();
 
     /** The envelopes that were handed to the group so far. */
     List<Envelope> envelopes() {
@@ -56,8 +58,26 @@ final class FakeGroup implements GroupAccess {
     }
 
     @Override
-    public Decoded<Verified> verify(SignedReply reply) {
-        return Replies.verify(reply);
+    public void submitTo(int replica, ByteString envelope) {
+        resentTo.add(replica);
+    }
+
+    @Override
+    public boolean readsUnordered() {
+        return true;
+    }
+
+    @Override
+    public void read(GroupClient client, ClientEffect.SendRead<?> read) {
+        reads.add(read);
+    }
+
+    @Override
+    public SignatureCheck signatures() {
+        return (signer, digest, signature) -> {
+            signatureChecks++;
+            return Ed25519.fastest().verify(signer, digest, signature);
+        };
     }
 
     @Override

@@ -52,9 +52,9 @@ class TopicSubscriptionTest {
         tellAll(1, "one");
         tell(0, 70, "invented");
         ByteString again = Replies.first("news", 90, ByteString.copyFromUtf8("ninety"));
-        group.sinks.get(0).accept(0, Replies.signed(0, 900, again));
+        group.sinks.get(0).receive(0, Replies.signed(0, 900, again));
         assertEquals(List.of(1L), numbers());
-        group.sinks.get(0).accept(1, Replies.signed(1, 900, again));
+        group.sinks.get(0).receive(1, Replies.signed(1, 900, again));
         tellAll(91, "ninety-one");
         assertEquals(List.of(1L, 90L, 91L), numbers());
     }
@@ -117,7 +117,7 @@ class TopicSubscriptionTest {
             for (int replica = 0; replica < 4; replica++) {
                 busy.sinks
                         .get(0)
-                        .accept(replica, Replies.signed(replica, number, Replies.event("news", number, large)));
+                        .receive(replica, Replies.signed(replica, number, Replies.event("news", number, large)));
             }
         }
         for (int i = 0; i < untold.size(); i++) {
@@ -142,7 +142,7 @@ class TopicSubscriptionTest {
     @Test
     void oneReplicaCannotFalsifyTheSequenceOfAnEvent() {
         tellAll(1, "one");
-        group.sinks.get(0).accept(0, Replies.signed(0, 99, Replies.event("news", 2, "two")));
+        group.sinks.get(0).receive(0, Replies.signed(0, 99, Replies.event("news", 2, "two")));
         tell(1, 2, "two");
         assertEquals(List.of(1L), numbers());
         tell(2, 2, "two");
@@ -153,14 +153,14 @@ class TopicSubscriptionTest {
     void repliesOtherTopicsAndNonsenseAreNotHeard() {
         for (int replica = 0; replica < 4; replica++) {
             ReplySink sink = group.sinks.get(0);
-            sink.accept(replica, Replies.signed(replica, 1, Replies.event("olds", 1, "one")));
-            sink.accept(replica, Replies.signed(replica, 1, Replies.event("news", 0, "zero")));
-            sink.accept(replica, Replies.signed(replica, 1, Replies.event("news", -1, "minus one")));
-            sink.accept(
+            sink.receive(replica, Replies.signed(replica, 1, Replies.event("olds", 1, "one")));
+            sink.receive(replica, Replies.signed(replica, 1, Replies.event("news", 0, "zero")));
+            sink.receive(replica, Replies.signed(replica, 1, Replies.event("news", -1, "minus one")));
+            sink.receive(
                     replica,
                     Replies.signed(
                             replica, 1, Replies.reply(Replies.REPLICAS.get(0).id(), 1, "a reply")));
-            sink.accept(
+            sink.receive(
                     replica, Replies.signed(replica, 1, com.google.protobuf.ByteString.copyFromUtf8("no leaf at all")));
         }
         assertEquals(List.of(), numbers());
@@ -179,7 +179,7 @@ class TopicSubscriptionTest {
         ReplySink sink = group.sinks.get(0);
         subscription.close();
         for (int replica = 0; replica < 4; replica++) {
-            sink.accept(replica, Replies.signed(replica, 2, Replies.event("news", 2, "two")));
+            sink.receive(replica, Replies.signed(replica, 2, Replies.event("news", 2, "two")));
         }
         assertEquals(List.of(1L), numbers());
         assertEquals(List.of(), group.sinks);
@@ -192,7 +192,7 @@ class TopicSubscriptionTest {
     }
 
     private void tell(int replica, long number, String payload) {
-        group.sinks.get(0).accept(replica, Replies.signed(replica, number, Replies.event("news", number, payload)));
+        group.sinks.get(0).receive(replica, Replies.signed(replica, number, Replies.event("news", number, payload)));
     }
 
     private List<Long> numbers() {

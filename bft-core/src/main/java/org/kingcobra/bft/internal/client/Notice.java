@@ -1,0 +1,36 @@
+package org.kingcobra.bft.internal.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
+import java.util.Optional;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.ClientId;
+
+/** An unsigned message from one replica to a client. The link authenticates it, so it is no evidence. */
+public sealed interface Notice {
+    /** The answer to the client's unordered read with this number. */
+    record ReadReply(long number, FastRead.Answer answer) implements Notice {}
+
+    /** The replica has no room for an envelope now. */
+    record Busy(ClientId client, long firstOperation, String reason) implements Notice {
+        /** The notice for the client that the envelope names; empty if it names none. Checks no signature. */
+        public static Optional<Busy> of(ByteString envelope, String reason) {
+            try {
+                CodedInputStream outer = envelope.newCodedInput();
+                outer.enableAliasing(true);
+                CodedInputStream inner =
+                        SignedEnvelope.parseFrom(outer).getBody().newCodedInput();
+                inner.enableAliasing(true);
+                EnvelopeBody body = EnvelopeBody.parseFrom(inner);
+                return body.getClient().size() == ClientId.BYTES
+                        ? Optional.of(new Busy(new ClientId(body.getClient()), body.getFirstOperation(), reason))
+                        : Optional.empty();
+            } catch (IOException e) {
+                return Optional.empty();
+            }
+        }
+    }
+}

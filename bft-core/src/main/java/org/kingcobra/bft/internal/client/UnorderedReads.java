@@ -1,0 +1,143 @@
+package org.kingcobra.bft.internal.client;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.kingcobra.bft.internal.client.OperationQueue.Asked;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.ReadResults;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Limits;
+
+/** A client's unordered reads in flight. {@link FastRead} judges the answers. A read that fails is ordered instead. */
+final class UnorderedReads<C> {
+    private static final int TRIES = 3;
+
+    /** When a quorum has answered without agreement, the others get this fraction of a try. They may have crashed. */
+    private static final int GRACE_DIVISOR = 8;
+
+    private final class Open {
+        final long number;
+        final Asked<C> asked;
+        final FastRead answers = new FastRead(size, membership);
+        int triesLeft = TRIES;
+        long sentMinimum;
+        long wakeMicros;
+
+        Open(long number, Asked<C> asked) {
+            this.number = number;
+            this.asked = asked;
+        }
+    }
+
+    private final GroupSize size;
+    private final long tryMicros;
+    private final OperationQueue<C> ordered;
+    private final Consumer<ClientEffect<C>> effects;
+    private final TreeMap<Long, Open> open = new TreeMap<>();
+    private long lastNumber = Long.MIN_VALUE;
+    private long membership;
+
+    UnorderedReads(GroupSize size, long tryMicros, OperationQueue<C> ordered, Consumer<ClientEffect<C>> effects) {
+        this.size = size;
+        this.tryMicros = tryMicros;
+        this.ordered = ordered;
+        this.effects = effects;
+    }
+
+    void add(Asked<C> asked, long nowMicros) {
+        if (tryMicros == 0
+                || open.size() >= Limits.UNORDERED_READS_MAX
+                || asked.operation().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
+            order(asked);
+            return;
+        }
+        // Numbers follow the clock, so a restarted client ignores answers to its predecessor.
+        lastNumber = Math.max(lastNumber + 1, nowMicros);
+        Open read = new Open(lastNumber, asked);
+        open.put(read.number, read);
+        tryAgain(read, nowMicros);
+    }
+
+    void receive(int replica, long number, FastRead.Answer answer, long nowMicros) {
+        Open read = open.get(number);
+        if (read == null) {
+            return;
+        }
+        read.answers.add(replica, answer);
+        membership = Math.max(membership, read.answers.membership());
+        FastRead.Next next = read.answers.next();
+        if (next == FastRead.Next.DONE || next == FastRead.Next.FALL_BACK) {
+            finish(read);
+        } else if (next == FastRead.Next.ASK_AGAIN && read.answers.minimum() != read.sentMinimum) {
+            send(read);
+        } else if (next == FastRead.Next.WAIT
+                && size.n() - read.answers.behind().size() >= size.quorum()) {
+            read.triesLeft = 0;
+            read.wakeMicros = Math.min(read.wakeMicros, nowMicros + tryMicros / GRACE_DIVISOR);
+        }
+    }
+
+    void tick(long nowMicros) {
+        for (Open read : List.copyOf(open.values())) {
+            if (nowMicros >= read.wakeMicros) {
+                tryAgain(read, nowMicros);
+            }
+        }
+    }
+
+    private void tryAgain(Open read, long nowMicros) {
+        if (read.triesLeft == 0) {
+            finish(read);
+        } else {
+            read.triesLeft--;
+            read.wakeMicros = nowMicros + tryMicros;
+            send(read);
+        }
+    }
+
+    private void send(Open read) {
+        read.sentMinimum = read.answers.minimum();
+        for (int replica : read.answers.behind()) {
+            effects.accept(new ClientEffect.SendRead<>(replica, read.number, read.sentMinimum, read.asked.operation()));
+        }
+    }
+
+    private void finish(Open read) {
+        open.remove(read.number);
+        read.answers
+                .result()
+                .flatMap(ReadResults::decode)
+                .ifPresentOrElse(
+                        reply -> effects.accept(new ClientEffect.ReadDone<>(read.asked.caller(), reply)),
+                        () -> order(read.asked));
+    }
+
+    private void order(Asked<C> read) {
+        ByteString command =
+                HostCommands.read(read.operation().service(), read.operation().payload());
+        ordered.add(new Asked<>(new RequestedOperation(HostCommands.TAG, command), read.caller()));
+    }
+
+    long nextWakeMicros() {
+        long next = Long.MAX_VALUE;
+        for (Open read : open.values()) {
+            next = Math.min(next, read.wakeMicros);
+        }
+        return next;
+    }
+
+    boolean remove(C caller) {
+        return open.values().removeIf(read -> read.asked.caller().equals(caller));
+    }
+
+    List<C> takeAll() {
+        List<C> callers =
+                open.values().stream().map(read -> read.asked.caller()).toList();
+        open.clear();
+        return callers;
+    }
+}

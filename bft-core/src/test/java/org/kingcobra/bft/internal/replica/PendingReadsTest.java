@@ -1,0 +1,67 @@
+package org.kingcobra.bft.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
+
+class PendingReadsTest {
+    private static final long HOLD_MICROS = 1_000;
+
+    private final ReplicaHost host = new ReplicaHost(
+            Replies.GENESIS, new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()), List.of());
+    private final PendingReads reads = new PendingReads(
+            () -> host, () -> Optional.of(new ReadMark(0, host.sequence(), host.sequence())), HOLD_MICROS);
+    private final List<Integer> answered = new ArrayList<>();
+
+    private void ask(int client, long minimum) {
+        ClientId id = new ClientId(Digest.hasher().add(client).digest().bytes());
+        reads.add(
+                new PendingReads.ReadRequest(
+                        id, minimum, new RequestedOperation(1, ByteString.EMPTY), answer -> answered.add(client)),
+                0);
+    }
+
+    private void execute(long nowMicros) {
+        host.apply(new DecidedBatch(host.sequence() + 1, List.of()));
+        reads.settle(nowMicros);
+    }
+
+    @Test
+    void aReadIsAnsweredOnceWhenItsMinimumIsExecutedUnlessItHasExpired() {
+        ask(2, 2);
+        ask(0, 0);
+        ask(4, 4);
+        execute(0);
+        assertEquals(List.of(0), answered);
+        execute(0);
+        execute(0);
+        execute(HOLD_MICROS + 1);
+        assertEquals(List.of(0, 2), answered);
+    }
+
+    @Test
+    void aFloodIsBoundedAndDisplacesNoOtherClient() {
+        ask(0, 1);
+        IntStream.range(0, 1_000).forEach(again -> ask(1, 1));
+        IntStream.range(2, 1_000).forEach(client -> ask(client, 1));
+        execute(0);
+        assertTrue(answered.contains(0));
+        assertEquals(Limits.UNORDERED_READS_MAX + PendingReads.CLIENTS_MAX - 1, answered.size());
+    }
+}
