@@ -16,20 +16,8 @@ final class OrderingBugs {
                 bug(
                         "same-vote-counts-again",
                         "messages are counted, not the replicas that sent them",
-                        in(
-                                "VoteBox",
-                                "beyond = new TreeMap<>();",
-                                "beyond = new TreeMap<>();\n    private final List<Vote> all = new ArrayList<>();"),
-                        in(
-                                "VoteBox",
-                                "certifiedBy = 0;\n        return Optional.empty();",
-                                "all.add(vote);\n        certifiedBy = 0;\n        return Optional.empty();"),
-                        in("VoteBox", "earlier.slot().equals(vote.slot()) && !earlier.contradicts(vote)", "false"),
-                        in("VoteBox", "reached.size() + beyond.size() < quorum", "all.size() < quorum"),
-                        in(
-                                "VoteBox",
-                                "new ArrayList<>(reached.values());\n        unused.addAll(beyond.values());",
-                                "new ArrayList<>(all);")),
+                        in("VoteBox", "isCovered && !earlier.contradicts(vote)", "false"),
+                        in("VoteBox", "verified.removeIf(earlier -> isRival(earlier, vote, installed));", "")),
                 bug(
                         "unequal-votes-add-up",
                         "a certificate needs Q votes of a regency, whatever they are for",
@@ -156,10 +144,7 @@ final class OrderingBugs {
                 bug(
                         "certificates-not-verified",
                         "a certificate's signatures are counted, not checked",
-                        in(
-                                "Certificate",
-                                "\n                && membership.verifyAll(kind, slot, digest, signatures)",
-                                "")),
+                        in("Certificate", "\n                && membership.isSignedByQuorum(this)", "")),
                 bug(
                         "stop-said-once",
                         "a STOP that is lost is never sent again",

@@ -123,6 +123,12 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     }
 
     @Override
+    public void proposeDigests(Message.ProposeDigests message) {
+        mix(-5).mix(message.vote());
+        message.envelopes().forEach(this::mix);
+    }
+
+    @Override
     public void cast(Message.Cast message) {
         mix(6).mix(message.vote());
     }

@@ -31,6 +31,11 @@ final class Occasions implements Message.Visitor {
     }
 
     @Override
+    public void proposeDigests(Message.ProposeDigests message) {
+        last = Occasion.PROPOSES;
+    }
+
+    @Override
     public void cast(Message.Cast message) {
         last = message.vote().kind() == SignedKind.ACCEPT ? Occasion.ACCEPTS : Occasion.WRITES;
     }

@@ -20,6 +20,7 @@ final class WindowHistory {
     private final ArrayDeque<Raise> raises = new ArrayDeque<>(1); // most windows have none
     private final TreeMap<Long, Passed> passed = new TreeMap<>();
     private long newest;
+    private long oldestPassedAt = Long.MAX_VALUE;
 
     Collection<Raise> raises() {
         return raises;
@@ -48,6 +49,7 @@ final class WindowHistory {
 
     void add(Passed run) {
         newest = Math.max(newest, run.passedAt());
+        oldestPassedAt = Math.min(oldestPassedAt, run.passedAt());
         passed.put(run.first(), run);
     }
 
@@ -56,7 +58,8 @@ final class WindowHistory {
         while (!raises.isEmpty() && raises.getFirst().sequence() <= sequence) {
             raises.removeFirst();
         }
-        if (!passed.isEmpty()) {
+        if (oldestPassedAt <= sequence) {
+            oldestPassedAt = sequence + 1;
             passed.values().removeIf(run -> run.passedAt() <= sequence);
         }
     }

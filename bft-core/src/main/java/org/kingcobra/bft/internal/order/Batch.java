@@ -2,9 +2,9 @@ package org.kingcobra.bft.internal.order;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -24,10 +24,19 @@ public final class Batch {
     private Batch(ImmutableList<ByteString> envelopes, ImmutableList<Digest> digests) {
         this.envelopes = envelopes;
         this.digests = digests;
-        this.bytes = envelopes.stream().mapToLong(ByteString::size).sum();
+        long sum = 0;
+        for (ByteString envelope : envelopes) {
+            sum += envelope.size();
+        }
+        this.bytes = sum;
+        this.digest = digestOf(digests);
+    }
+
+    /** The digest of a batch whose envelopes have these digests. */
+    public static Digest digestOf(List<Digest> envelopes) {
         Digest.Hasher hasher = Digest.hasher().add(envelopes.size());
-        digests.forEach(hasher::add);
-        this.digest = hasher.digest();
+        envelopes.forEach(hasher::add);
+        return hasher.digest();
     }
 
     public static Batch of(List<ByteString> envelopes) {
@@ -43,12 +52,15 @@ public final class Batch {
 
     /** Those of its envelopes whose positions pass, in order. */
     public Batch only(IntPredicate position) {
-        int[] kept = IntStream.range(0, envelopes.size()).filter(position).toArray();
-        return kept.length == envelopes.size()
-                ? this
-                : of(
-                        IntStream.of(kept).mapToObj(envelopes::get).toList(),
-                        IntStream.of(kept).mapToObj(digests::get).toList());
+        List<ByteString> kept = new ArrayList<>(envelopes.size());
+        List<Digest> keptDigests = new ArrayList<>(envelopes.size());
+        for (int i = 0; i < envelopes.size(); i++) {
+            if (position.test(i)) {
+                kept.add(envelopes.get(i));
+                keptDigests.add(digests.get(i));
+            }
+        }
+        return kept.size() == envelopes.size() ? this : of(kept, keptDigests);
     }
 
     public List<ByteString> envelopes() {

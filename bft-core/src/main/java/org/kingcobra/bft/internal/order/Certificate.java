@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Q replicas' signatures under one statement. Of WRITEs: the value may have been decided, and no other can have been in this
- * regency. Of ACCEPTs: it is decided. Of CHECKPOINTs: so the state is after that sequence. Convinces a stranger.
+ * Signatures under one statement, at least Q of them valid. Anybody can check it offline. WRITEs prove that no other
+ * batch is decided in their slot. ACCEPTs prove a decision. CHECKPOINTs prove the state after their sequence.
  */
 public record Certificate(SignedKind kind, Slot slot, Digest digest, SortedMap<Integer, ByteString> signatures) {
     public Certificate {
@@ -31,6 +31,7 @@ public record Certificate(SignedKind kind, Slot slot, Digest digest, SortedMap<I
         return kind == expected
                 && slot.membership() == membership.id()
                 && signatures.size() >= membership.size().quorum()
-                && membership.verifyAll(kind, slot, digest, signatures);
+                && membership.mayHaveMade(this)
+                && membership.isSignedByQuorum(this);
     }
 }

@@ -99,7 +99,8 @@ final class Fetching {
                 .find(message.sequence())
                 .filter(instance -> instance.needs(digest)
                         || missing(instance).map(Certificate::digest).equals(Optional.of(digest)));
-        if (state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
+        if (state.require(message.batch().fits(state.settings), Refusal.MALFORMED)
+                && state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
             needing.orElseThrow().hold(message.batch());
         }
     }
@@ -107,8 +108,9 @@ final class Fetching {
     /** On DECIDED from any peer, if its certificate is valid: decide, and keep the batch (rule 4). */
     void onDecided(Message.Decided message) {
         Certificate certificate = message.certificate();
-        if (!state.requireOpen(certificate.sequence())
-                || !state.require(certificate.digest().equals(message.batch().digest()), Refusal.MALFORMED)) {
+        boolean isIntact = certificate.digest().equals(message.batch().digest())
+                && message.batch().fits(state.settings);
+        if (!state.requireOpen(certificate.sequence()) || !state.require(isIntact, Refusal.MALFORMED)) {
             return;
         }
         Instance instance = state.instances.at(certificate.sequence());

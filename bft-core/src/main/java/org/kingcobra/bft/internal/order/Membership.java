@@ -87,21 +87,28 @@ public final class Membership {
                         vote.signature());
     }
 
-    /** Whether every signer it names has a seat, whatever it proves. Else a liar's could be as large as it likes. */
+    /** Whether every signer that it names has a seat. This bounds its size. */
     boolean mayHaveMade(Certificate certificate) {
-        return certificate.signatures().keySet().stream().allMatch(this::isSeat);
+        return certificate.signatures().isEmpty()
+                || (isSeat(certificate.signatures().firstKey())
+                        && isSeat(certificate.signatures().lastKey()));
     }
 
-    /** Whether all these replicas have signed the same. */
-    boolean verifyAll(SignedKind kind, Slot slot, Digest digest, Map<Integer, ByteString> signaturesBySeat) {
-        Digest statement = signed(kind, slot, digest);
-        for (Map.Entry<Integer, ByteString> signed : signaturesBySeat.entrySet()) {
-            if (!isSeat(signed.getKey())
-                    || !signatures.verify(replicas.get(signed.getKey()), statement, signed.getValue())) {
-                return false;
+    /** Whether Q signatures of the certificate are valid. It may hold invalid ones besides ({@link VoteBox}). */
+    boolean isSignedByQuorum(Certificate certificate) {
+        Digest statement = signed(certificate.kind(), certificate.slot(), certificate.digest());
+        int lacking = size.quorum();
+        int spare = certificate.signatures().size() - lacking;
+        for (Map.Entry<Integer, ByteString> signed : certificate.signatures().entrySet()) {
+            if (lacking == 0 || spare < 0) {
+                break;
+            } else if (signatures.verify(replicas.get(signed.getKey()), statement, signed.getValue())) {
+                lacking--;
+            } else {
+                spare--;
             }
         }
-        return true;
+        return lacking == 0;
     }
 
     /** What a replica signs; whoever calls this must know why. */

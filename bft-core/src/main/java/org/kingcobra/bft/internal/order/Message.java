@@ -20,6 +20,23 @@ public sealed interface Message {
         public void visit(Visitor visitor) {
             visitor.propose(this);
         }
+
+        /** This message, or the same by digests if the batch is larger than so many bytes. */
+        public Message inlineUpTo(int bytesMax) {
+            return batch.bytes() <= bytesMax ? this : new ProposeDigests(vote, batch.digests());
+        }
+    }
+
+    /** A PROPOSE that names its envelopes by digest. Their clients have sent them to every replica already. */
+    record ProposeDigests(Vote vote, List<Digest> envelopes) implements Message {
+        public ProposeDigests {
+            envelopes = ImmutableList.copyOf(envelopes);
+        }
+
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.proposeDigests(this);
+        }
     }
 
     /** A WRITE or an ACCEPT of the sender's, or one that it passes on. */
@@ -150,6 +167,8 @@ public sealed interface Message {
     /** One handler for each message. */
     interface Visitor {
         void propose(Propose message);
+
+        void proposeDigests(ProposeDigests message);
 
         void cast(Cast message);
 

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -10,6 +11,7 @@ import org.kingcobra.bft.internal.wire.DecidedProto;
 import org.kingcobra.bft.internal.wire.FetchBatchProto;
 import org.kingcobra.bft.internal.wire.FoundBatchProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
+import org.kingcobra.bft.internal.wire.ProposeDigestsProto;
 import org.kingcobra.bft.internal.wire.ProposeProto;
 import org.kingcobra.bft.internal.wire.StatusProto;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
@@ -42,6 +44,10 @@ public final class MessageCodec {
                 new Message.Propose(
                         WireParts.vote(message.getPropose().getVote()),
                         WireParts.batch(message.getPropose().getBatch()));
+            case PROPOSE_DIGESTS ->
+                new Message.ProposeDigests(
+                        WireParts.vote(message.getProposeDigests().getVote()),
+                        Lists.transform(message.getProposeDigests().getEnvelopesList(), Digest::new));
             case CAST -> new Message.Cast(WireParts.vote(message.getCast()));
             case STOP -> new Message.Stop(WireParts.vote(message.getStop()));
             case STOP_DATA -> new Message.StopData(WireParts.stopData(message.getStopData()));
@@ -107,7 +113,7 @@ public final class MessageCodec {
     }
 
     /** The half of {@link MessageCodec} that encodes: visits one message. */
-    static final class Encoder implements Message.Visitor {
+    private static final class Encoder implements Message.Visitor {
         private final OrderMessage.Builder encoded = OrderMessage.newBuilder();
 
         ByteString bytes() {
@@ -119,6 +125,13 @@ public final class MessageCodec {
             encoded.setPropose(ProposeProto.newBuilder()
                     .setVote(WireParts.encode(message.vote()))
                     .setBatch(WireParts.encode(message.batch())));
+        }
+
+        @Override
+        public void proposeDigests(Message.ProposeDigests message) {
+            encoded.setProposeDigests(ProposeDigestsProto.newBuilder()
+                    .setVote(WireParts.encode(message.vote()))
+                    .addAllEnvelopes(Lists.transform(message.envelopes(), Digest::bytes)));
         }
 
         @Override

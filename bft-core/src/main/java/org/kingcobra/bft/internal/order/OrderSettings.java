@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.order;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * What all replicas of a group agree on beforehand, and how patient each is.
+ * What all replicas of a group agree on beforehand, and how long each waits.
  *
  * @param window W: instances in flight (rule 6)
  * @param checkpointInterval K: decisions from one checkpoint to the next (rule 13)
@@ -13,6 +13,7 @@ import static com.google.common.base.Preconditions.checkArgument;
  * @param leaderTimeoutMicros how long an envelope waits before its leader is suspected; doubles with each try in vain
  * @param statusMicros how often a replica with unfinished work tells where it stands
  * @param idleStatusMicros how often one without does
+ * @param shortcuts what saves signature checks and bytes while all goes well
  */
 public record OrderSettings(
         int window,
@@ -22,9 +23,32 @@ public record OrderSettings(
         int pendingEnvelopesMax,
         long leaderTimeoutMicros,
         long statusMicros,
-        long idleStatusMicros) {
+        long idleStatusMicros,
+        Shortcuts shortcuts) {
     public static final OrderSettings DEFAULT =
             new OrderSettings(8, 128, 1_024, 4 << 20, 1 << 16, 500_000, 100_000, 1_000_000);
+
+    /**
+     * Savings in the normal case (docs/PROTOCOL.md, section 2). Replicas of one group may differ in them.
+     *
+     * @param lastVoteWaitMicros how long a replica with Q unverified votes waits for f more, which make signature checks
+     *     needless. With 0 it verifies each vote that it counts. Any other value requires links that nobody can tamper with
+     * @param inlineBytesMax a larger batch is proposed by the digests of its envelopes
+     * @param growsBatches whether a leader holds back a batch that is smaller than all its undecided ones together
+     */
+    public record Shortcuts(long lastVoteWaitMicros, int inlineBytesMax, boolean growsBatches) {
+        public static final Shortcuts NONE = new Shortcuts(0, Integer.MAX_VALUE, false);
+        public static final Shortcuts USUAL = new Shortcuts(1_000, 16 << 10, true);
+
+        public Shortcuts {
+            checkArgument(lastVoteWaitMicros >= 0, "expected a wait of at least 0 us, got %s", lastVoteWaitMicros);
+            checkArgument(inlineBytesMax >= 0, "expected an inline size of at least 0 bytes, got %s", inlineBytesMax);
+        }
+
+        public boolean trustsLinks() {
+            return lastVoteWaitMicros > 0;
+        }
+    }
 
     public OrderSettings {
         checkArgument(window >= 1, "expected a window of at least 1, got %s", window);
@@ -44,6 +68,41 @@ public record OrderSettings(
                 "expected an idle status period of at least the status period, %s us, got %s",
                 statusMicros,
                 idleStatusMicros);
+    }
+
+    /** Without shortcuts. */
+    public OrderSettings(
+            int window,
+            int checkpointInterval,
+            int batchEnvelopesMax,
+            int batchBytesMax,
+            int pendingEnvelopesMax,
+            long leaderTimeoutMicros,
+            long statusMicros,
+            long idleStatusMicros) {
+        this(
+                window,
+                checkpointInterval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                pendingEnvelopesMax,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                Shortcuts.NONE);
+    }
+
+    public OrderSettings with(Shortcuts other) {
+        return new OrderSettings(
+                window,
+                checkpointInterval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                pendingEnvelopesMax,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                other);
     }
 
     /** L: how far votes may go beyond the stable checkpoint, at least K + W (rule 6). */

@@ -79,7 +79,7 @@ public final class OrderingReplica {
 
     /** When it wants a {@link Event.Tick}, by its own clock, unless something else happens before. */
     public long nextWakeMicros() {
-        return timers.nextWakeMicros();
+        return Math.min(timers.nextWakeMicros(), voting.nextWakeMicros());
     }
 
     /** Where it stands, for reports. */
@@ -221,9 +221,9 @@ public final class OrderingReplica {
             fetching.onLinked(event.peer());
         }
 
-        /** All that has come was voted on when it came. */
         @Override
         public void settled(Event.Settled event) {
+            voting.onSettled();
             proposing.proposePending();
         }
 
@@ -252,6 +252,11 @@ public final class OrderingReplica {
         @Override
         public void propose(Message.Propose message) {
             proposing.onPropose(message);
+        }
+
+        @Override
+        public void proposeDigests(Message.ProposeDigests message) {
+            proposing.onProposeDigests(message);
         }
 
         @Override

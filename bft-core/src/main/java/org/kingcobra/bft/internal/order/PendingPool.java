@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -64,7 +66,7 @@ final class PendingPool {
 
     private final OrderSettings settings;
     private final int me;
-    private final TreeMap<Digest, Pending> pending = new TreeMap<>();
+    private final Map<Digest, Pending> pending = new LinkedHashMap<>();
     private final TreeMap<Long, Pending> byArrival = new TreeMap<>();
     private final TreeMap<Turn, Pending> byTurn = new TreeMap<>();
     /**
@@ -216,6 +218,36 @@ final class PendingPool {
         return waiting == null ? OptionalLong.empty() : OptionalLong.of(waiting.getValue().sinceMicros);
     }
 
+    /** Whether so many envelopes wait for a proposal, or enough for a full batch. */
+    boolean fillsBatchOf(int envelopes) {
+        int lacking = Math.min(envelopes, settings.batchEnvelopesMax());
+        long bytesLacking = settings.batchBytesMax();
+        Iterator<Pending> all = pending.values().iterator();
+        while (lacking > 0 && bytesLacking > 0 && all.hasNext()) {
+            Pending next = all.next();
+            if (!next.proposed) {
+                lacking--;
+                bytesLacking -= next.envelope.size();
+            }
+        }
+        return lacking == 0 || bytesLacking <= 0;
+    }
+
+    /** The batch of these envelopes, if all of them are pending. */
+    Optional<Batch> find(List<Digest> digests) {
+        List<ByteString> envelopes = new ArrayList<>(digests.size());
+        List<Digest> own = new ArrayList<>(digests.size()); // The given ones may be slices of a large message.
+        for (Digest digest : digests) {
+            Pending found = pending.get(digest);
+            if (found == null) {
+                return Optional.empty();
+            }
+            envelopes.add(found.envelope);
+            own.add(found.digest);
+        }
+        return Optional.of(Batch.of(envelopes, own));
+    }
+
     /** The next batch, of what was not taken before and may be proposed together; empty if there is nothing. */
     Batch take(Validation validation) {
         Batch candidates;
@@ -281,7 +313,10 @@ final class PendingPool {
 
     /** A batch was executed: that is how fast the group is. */
     void ordered(Batch executed, long nowMicros) {
-        long bytes = executed.envelopes().stream().mapToLong(this::weight).sum();
+        long bytes = 0;
+        for (ByteString envelope : executed.envelopes()) {
+            bytes += weight(envelope);
+        }
         backlog.ordered(bytes, nowMicros - oldestMicros().orElse(nowMicros), nowMicros);
     }
 

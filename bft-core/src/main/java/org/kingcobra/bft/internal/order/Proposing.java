@@ -34,7 +34,7 @@ final class Proposing {
         if (!state.leads() || !state.regencies.isActive() || !state.regencies.mayLead()) {
             return;
         }
-        for (long sequence = nextFree(); state.isInWindow(sequence); sequence = nextFree()) {
+        for (long sequence = nextFree(); state.isInWindow(sequence) && isDue(sequence); sequence = nextFree()) {
             Batch batch = state.pool.take(state.validation);
             if (batch.isEmpty() && !mustBeFilled(sequence)) {
                 return;
@@ -43,10 +43,35 @@ final class Proposing {
         }
     }
 
+    /**
+     * Each decision has a fixed cost, so batches grow under load. The next one waits until it is full, or as large as the
+     * undecided ones together. An idle leader never waits.
+     */
+    private boolean isDue(long sequence) {
+        if (!state.settings.shortcuts().growsBatches()) {
+            return true;
+        }
+        int undecided = 0;
+        for (Instance instance : state.instances.after(state.instances.executed())) {
+            if (!instance.isDecided()) {
+                undecided += instance.proposal(state.regencies.installed())
+                        .flatMap(own -> instance.batch(own.digest()))
+                        .orElse(Batch.EMPTY)
+                        .envelopes()
+                        .size();
+            }
+        }
+        return state.pool.fillsBatchOf(undecided) || mustBeFilled(sequence);
+    }
+
     /** An empty batch fills the rest of an ending membership, and every gap up to a sequence that has a vote. */
     private boolean mustBeFilled(long sequence) {
-        return state.lastOfMembership().isPresent()
-                || state.instances.after(sequence - 1).stream().anyMatch(Instance::isVotedOn);
+        for (Instance instance : state.instances.after(sequence - 1)) {
+            if (instance.isVotedOn()) {
+                return true;
+            }
+        }
+        return state.lastOfMembership().isPresent();
     }
 
     private long nextFree() {
@@ -71,7 +96,8 @@ final class Proposing {
         Instance instance = state.instances.at(sequence);
         instance.propose(Proposal.byLeader(vote));
         instance.hold(batch);
-        state.broadcast(new Message.Propose(vote, batch));
+        state.broadcast(new Message.Propose(vote, batch)
+                .inlineUpTo(state.settings.shortcuts().inlineBytesMax()));
         voting.advance(instance);
     }
 
@@ -85,6 +111,32 @@ final class Proposing {
                 && state.require(hasRoom(vote.slot().sequence(), batch), Refusal.OVER_LIMIT)
                 && keep(vote)) {
             state.instances.at(vote.slot().sequence()).hold(batch);
+        }
+    }
+
+    /**
+     * On PROPOSE by digests, if all its envelopes are pending here: treat it as a PROPOSE of them. Otherwise keep the vote
+     * and fetch the batch from the leader.
+     */
+    void onProposeDigests(Message.ProposeDigests message) {
+        Vote vote = message.vote();
+        boolean isIntact = message.envelopes().size() <= state.settings.batchEnvelopesMax()
+                && vote.digest().equals(Batch.digestOf(message.envelopes()));
+        if (isFromLeader(vote) && state.require(isIntact, Refusal.MALFORMED)) {
+            state.pool
+                    .find(message.envelopes())
+                    .ifPresentOrElse(batch -> onPropose(new Message.Propose(vote, batch)), () -> fetch(vote));
+        }
+    }
+
+    /** The size of the batch is unknown, so only those of two windows are fetched (rule 9). */
+    private void fetch(Vote vote) {
+        long sequence = vote.slot().sequence();
+        boolean isNear = sequence <= state.instances.executed() + 2L * state.settings.window();
+        boolean isFirst =
+                state.instances.at(sequence).proposal(vote.slot().regency()).isEmpty();
+        if (state.require(isNear || !isFirst, Refusal.OVER_LIMIT) && keep(vote) && isFirst) {
+            state.send(vote.replica(), new Message.FetchBatch(sequence, vote.digest()));
         }
     }
 

@@ -1,116 +1,139 @@
 package org.kingcobra.bft.internal.order;
 
+import static org.kingcobra.bft.model.Invariants.check;
+
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
- * The votes of one kind for one sequence: of each replica the one of its highest regency among those that this replica has
- * reached, and among those beyond. A correct replica votes in ascending regencies, once in each, so nothing of it is lost that
- * could still count; a Byzantine one fills no memory, and hides no contradiction behind a vote in a regency that never comes.
+ * The votes of one kind for one sequence.
+ *
+ * <p>It keeps two verified votes of each replica: the latest up to the installed regency, and the latest beyond it. A
+ * correct replica votes in ascending regencies, so none of its votes that could still count is lost. A Byzantine one
+ * fills no memory, and cannot hide a contradiction by voting in a regency that never comes.
+ *
+ * <p>It also keeps one unverified vote of each replica, which arrived on that replica's own link. At most f of these have
+ * invalid signatures. So v verified and u unverified votes hold at least v + u - f valid signatures (rule 4).
  */
 final class VoteBox {
-    private final TreeMap<Integer, Vote> reached = new TreeMap<>();
-    private final TreeMap<Integer, Vote> beyond = new TreeMap<>();
-    /** What was not needed any more, so that its signature was not checked: the last vote of each replica. */
-    private final TreeMap<Integer, Vote> unverified = new TreeMap<>();
+    private final List<Vote> verified = new ArrayList<>(4);
+    private final List<Vote> unverified = new ArrayList<>();
+    private int invalidMax;
+
+    /** The quorum for which the next two fields were computed; 0 after a change. */
+    private int countedFor;
 
     private List<Certificate> certified = List.of();
-    private int certifiedBy;
+    private Optional<Vote> decisive = Optional.empty();
+    private long waitingSinceMicros = Long.MAX_VALUE;
 
     /**
-     * Takes a vote whose signature was checked; returns an earlier one that contradicts it, which proves equivocation.
+     * Takes a vote with a valid signature.
      *
      * @param installed the regency that this replica has reached
+     * @return an earlier vote that contradicts it, which proves equivocation
      */
     Optional<Vote> add(Vote vote, long installed) {
-        int replica = vote.replica();
-        for (Vote earlier : of(replica)) {
-            if (earlier.contradicts(vote)) {
-                return Optional.of(earlier);
-            }
+        Optional<Vote> contradicted = against(vote);
+        if (contradicted.isEmpty() && isNews(vote, installed)) {
+            verified.removeIf(earlier -> isRival(earlier, vote, installed));
+            verified.add(vote);
+            dropUnverified(vote.replica());
         }
-        settle(replica, installed);
-        TreeMap<Integer, Vote> kept = vote.slot().regency() <= installed ? reached : beyond;
-        kept.merge(replica, vote, VoteBox::later);
-        certifiedBy = 0;
-        return Optional.empty();
+        return contradicted;
     }
 
-    /** Takes a vote of this replica's own, or one that knows no regencies. */
+    /** Takes a vote that this replica has signed. */
     void add(Vote vote) {
         add(vote, vote.slot().regency());
     }
 
-    /** Keeps a vote of which nobody needs to know whether its replica has signed it, unless that votes otherwise as well. */
-    void keepUnverified(Vote vote) {
-        unverified.put(vote.replica(), vote);
-    }
-
-    /** What contradicts a vote, if its signature holds. */
-    Optional<Vote> unverifiedAgainst(Vote vote) {
-        return Optional.ofNullable(unverified.get(vote.replica())).filter(vote::contradicts);
-    }
-
-    /** What lay beyond has been reached. */
-    private void settle(int replica, long installed) {
-        Vote ahead = beyond.get(replica);
-        if (ahead != null && ahead.slot().regency() <= installed) {
-            beyond.remove(replica);
-            reached.merge(replica, ahead, VoteBox::later);
+    /** The verified vote that contradicts this one. */
+    Optional<Vote> against(Vote vote) {
+        for (Vote earlier : verified) {
+            if (earlier.contradicts(vote)) {
+                return Optional.of(earlier);
+            }
         }
+        return Optional.empty();
     }
 
-    private static Vote later(Vote first, Vote second) {
-        return first.slot().regency() >= second.slot().regency() ? first : second;
-    }
-
-    /** Whether something of the kind was not heard yet: neither the very vote nor a later one that takes its place. */
+    /** Whether neither this vote nor a later one in its place was verified. */
     boolean isNews(Vote vote, long installed) {
-        boolean isReached = vote.slot().regency() <= installed;
-        for (Vote earlier : of(vote.replica())) {
-            boolean isSame = earlier.slot().equals(vote.slot()) && !earlier.contradicts(vote);
-            boolean isOver = (earlier.slot().regency() <= installed) == isReached
-                    && earlier.slot().regency() > vote.slot().regency();
-            if (isSame || isOver) {
+        for (Vote earlier : verified) {
+            boolean isCovered = isRival(earlier, vote, installed)
+                    && earlier.slot().regency() >= vote.slot().regency();
+            if (isCovered && !earlier.contradicts(vote)) {
                 return false;
             }
         }
         return true;
     }
 
+    /** Whether both compete for one of their replica's two places. */
+    private static boolean isRival(Vote one, Vote other, long installed) {
+        return one.replica() == other.replica()
+                && (one.slot().regency() <= installed) == (other.slot().regency() <= installed);
+    }
+
+    /**
+     * Takes a vote that {@link #isNews is news}, from a replica that has no unverified one here.
+     *
+     * @param mayBeInvalid how many of all unverified votes may have invalid signatures
+     */
+    void addUnverified(Vote vote, int mayBeInvalid) {
+        check(unverifiedOf(vote.replica()).isEmpty(), "a second unverified vote of one replica");
+        unverified.add(vote);
+        invalidMax = mayBeInvalid;
+        countedFor = 0;
+    }
+
+    Optional<Vote> unverifiedOf(int replica) {
+        return find(unverified, replica);
+    }
+
+    /** A verified vote of the replica. */
+    Optional<Vote> of(int replica) {
+        return find(verified, replica);
+    }
+
+    private static Optional<Vote> find(List<Vote> votes, int replica) {
+        for (Vote vote : votes) {
+            if (vote.replica() == replica) {
+                return Optional.of(vote);
+            }
+        }
+        return Optional.empty();
+    }
+
+    void dropUnverified(int replica) {
+        unverified.removeIf(vote -> vote.replica() == replica);
+        countedFor = 0;
+    }
+
     void remove(int replica) {
-        reached.remove(replica);
-        beyond.remove(replica);
-        certifiedBy = 0;
+        verified.removeIf(vote -> vote.replica() == replica);
+        dropUnverified(replica);
     }
 
     void clear() {
-        reached.clear();
-        beyond.clear();
+        verified.clear();
         unverified.clear();
-        certifiedBy = 0;
+        countedFor = 0;
     }
 
-    List<Vote> of(int replica) {
-        Vote first = reached.get(replica);
-        Vote second = beyond.get(replica);
-        if (first == null || second == null) {
-            return first != null ? List.of(first) : second != null ? List.of(second) : List.of();
-        }
-        return List.of(first, second);
-    }
-
-    /** Q votes for one value in one slot, in whichever regency. */
+    /** Q votes for one digest in one slot, in any regency. */
     Optional<Certificate> anyCertificate(int quorum) {
-        List<Certificate> all = certificates(quorum);
-        return all.isEmpty() ? Optional.empty() : Optional.of(all.get(0));
+        count(quorum);
+        return certified.isEmpty() ? Optional.empty() : Optional.of(certified.get(0));
     }
 
-    /** Q votes for one value in one regency. */
+    /** Q votes for one digest in this regency. */
     Optional<Certificate> certificateIn(long regency, int quorum) {
-        for (Certificate found : certificates(quorum)) {
+        count(quorum);
+        for (Certificate found : certified) {
             if (found.slot().regency() == regency) {
                 return Optional.of(found);
             }
@@ -118,32 +141,55 @@ final class VoteBox {
         return Optional.empty();
     }
 
-    /** Worked out once for the votes that are here: it is asked for after each step. */
-    private List<Certificate> certificates(int quorum) {
-        if (certifiedBy != quorum) {
-            certified = reached.size() + beyond.size() < quorum ? List.of() : findCertificates(quorum);
-            certifiedBy = quorum;
-        }
-        return certified;
+    /** An unverified vote of a quorum that is complete, but is not known to hold Q valid signatures. */
+    Optional<Vote> decisive(int quorum) {
+        count(quorum);
+        return decisive;
     }
 
-    private List<Certificate> findCertificates(int quorum) {
-        List<Vote> unused = new ArrayList<>(reached.values());
-        unused.addAll(beyond.values());
-        List<Certificate> found = new ArrayList<>();
-        while (unused.size() >= quorum) {
-            Vote any = unused.get(0);
-            List<Vote> equal = new ArrayList<>();
-            for (Vote vote : unused) {
-                if (vote.slot().equals(any.slot()) && vote.digest().equals(any.digest())) {
-                    equal.add(vote);
-                }
+    /** When a {@link #decisive} vote was first noticed; the first call says when. */
+    long waitingSinceMicros(long nowMicros) {
+        waitingSinceMicros = Math.min(waitingSinceMicros, nowMicros);
+        return waitingSinceMicros;
+    }
+
+    private void count(int quorum) {
+        if (countedFor != quorum) {
+            countedFor = quorum;
+            certified = List.of();
+            decisive = Optional.empty();
+            if (verified.size() + unverified.size() >= quorum) {
+                findQuorums(quorum);
             }
-            if (equal.size() >= quorum) {
-                found.add(Certificate.of(equal));
-            }
-            unused.removeAll(equal);
         }
-        return found;
+    }
+
+    private void findQuorums(int quorum) {
+        certified = new ArrayList<>(1);
+        List<Vote> verifiedLeft = new ArrayList<>(verified);
+        List<Vote> unverifiedLeft = new ArrayList<>(unverified);
+        while (verifiedLeft.size() + unverifiedLeft.size() >= quorum) {
+            Vote any = (verifiedLeft.isEmpty() ? unverifiedLeft : verifiedLeft).get(0);
+            List<Vote> valid = takeEqual(verifiedLeft, any);
+            List<Vote> unknown = takeEqual(unverifiedLeft, any);
+            if (valid.size() >= quorum) {
+                certified.add(Certificate.of(valid));
+            } else if (valid.size() + unknown.size() - invalidMax >= quorum) {
+                certified.add(Certificate.of(Iterables.concat(valid, unknown)));
+            } else if (valid.size() + unknown.size() >= quorum) {
+                decisive = Optional.of(unknown.get(0));
+            }
+        }
+    }
+
+    private static List<Vote> takeEqual(List<Vote> votes, Vote any) {
+        List<Vote> equal = new ArrayList<>(votes.size());
+        for (int i = votes.size() - 1; i >= 0; i--) {
+            Vote vote = votes.get(i);
+            if (vote.slot().equals(any.slot()) && vote.digest().equals(any.digest())) {
+                equal.add(votes.remove(i));
+            }
+        }
+        return equal;
     }
 }

@@ -1,16 +1,23 @@
 package org.kingcobra.bft.internal.order;
 
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.Instance.Proposal;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 
 /**
  * WRITE, ACCEPT, decision and delivery. Source: Cachin, "Yet another visit to Paxos", IBM RZ 3754, 2009, as Mod-SMaRt
  * uses it. Each rule looks at the whole instance and acts once, so messages may arrive in any order.
  */
 final class Voting {
+    /** After waiting in vain for the last votes, a replica does not wait for so many sequences. */
+    private static final int SEQUENCES_WITHOUT_WAIT = 16;
+
     private final OrderState state;
     private final LeaderChange leaderChange;
+    private long waitsFromSequence;
+    private long nextWakeMicros = Long.MAX_VALUE;
 
     Voting(OrderState state, LeaderChange leaderChange) {
         this.state = state;
@@ -19,7 +26,8 @@ final class Voting {
 
     /** Applies the rules below to every sequence that is not executed. */
     void advanceAll() {
-        for (Instance instance : state.instances.after(state.instances.executed())) {
+        nextWakeMicros = Long.MAX_VALUE;
+        for (Instance instance : unexecuted()) {
             vote(instance);
         }
         deliver();
@@ -33,7 +41,9 @@ final class Voting {
     private void vote(Instance instance) {
         if (!instance.isDecided()) {
             write(instance);
+            awaitLastVotes(instance, instance.writes);
             accept(instance);
+            awaitLastVotes(instance, instance.accepts);
             decide(instance);
         }
     }
@@ -135,30 +145,87 @@ final class Voting {
         }
         Instance instance = state.instances.at(vote.slot().sequence());
         VoteBox box = vote.kind() == SignedKind.WRITE ? instance.writes : instance.accepts;
-        long installed = state.regencies.installed();
-        if (!state.require(box.isNews(vote, installed), Refusal.NOT_NEEDED)) {
+        Optional<Vote> unverified = box.unverifiedOf(vote.replica());
+        boolean isNews = box.isNews(vote, state.regencies.installed()) && !unverified.equals(Optional.of(vote));
+        if (!state.require(isNews, Refusal.NOT_NEEDED)) {
             return;
         }
-        if (isUnneeded(vote, instance, box)) {
-            if (from == vote.replica()) {
-                box.keepUnverified(vote);
-            }
+        boolean isFirstHand = from == vote.replica()
+                && unverified.isEmpty()
+                && box.against(vote).isEmpty();
+        if (isFirstHand && mayStayUnverified(vote, instance, box)) {
+            GroupSize size = state.membership.size();
+            box.addUnverified(vote, state.settings.shortcuts().trustsLinks() ? size.f() : size.n());
         } else if (state.requireSigned(vote)) {
-            box.add(vote, installed)
-                    .or(() -> box.unverifiedAgainst(vote).filter(state.membership::verifies))
-                    .ifPresent(first -> leaderChange.accuse(new Evidence.Equivocation(first, vote)));
+            unverified.ifPresent(earlier -> verify(box, earlier));
+            count(box, vote);
         }
     }
 
-    private boolean isUnneeded(Vote vote, Instance instance, VoteBox box) {
-        boolean isDecided = instance.decision()
-                .filter(made -> made.digest().equals(vote.digest()))
-                .isPresent();
-        boolean isCertified = isDecided
-                || box.certificateIn(vote.slot().regency(), state.quorum())
-                        .filter(made ->
-                                made.slot().equals(vote.slot()) && made.digest().equals(vote.digest()))
-                        .isPresent();
-        return isCertified && box.of(vote.replica()).stream().noneMatch(vote::contradicts);
+    /** Without trust in links, only a vote that comes after its quorum stays unverified. */
+    private boolean mayStayUnverified(Vote vote, Instance instance, VoteBox box) {
+        return vote.slot().equals(state.slot(instance.sequence))
+                && (state.settings.shortcuts().trustsLinks()
+                        || instance.isDecided()
+                        || box.certificateIn(vote.slot().regency(), state.quorum())
+                                .isPresent());
+    }
+
+    private void verify(VoteBox box, Vote unverified) {
+        box.dropUnverified(unverified.replica());
+        if (state.membership.verifies(unverified)) {
+            count(box, unverified);
+        }
+    }
+
+    private void count(VoteBox box, Vote verified) {
+        box.add(verified, state.regencies.installed())
+                .ifPresent(first -> leaderChange.accuse(new Evidence.Equivocation(first, verified)));
+    }
+
+    /**
+     * On Q equal votes, some of them unverified: wait a moment for f more, because Q+f hold Q valid signatures. If they
+     * do not arrive: verify, and stop waiting for some sequences (rule 4).
+     */
+    private void awaitLastVotes(Instance instance, VoteBox box) {
+        if (box.decisive(state.quorum()).isEmpty()) {
+            return;
+        }
+        long dueMicros = box.waitingSinceMicros(state.nowMicros)
+                + state.settings.shortcuts().lastVoteWaitMicros();
+        if (state.nowMicros < dueMicros) {
+            nextWakeMicros = Math.min(nextWakeMicros, dueMicros);
+        } else {
+            waitsFromSequence = state.instances.executed() + SEQUENCES_WITHOUT_WAIT;
+            verifyDecisive(box);
+        }
+    }
+
+    private void verifyDecisive(VoteBox box) {
+        while (box.decisive(state.quorum()).isPresent()) {
+            verify(box, box.decisive(state.quorum()).orElseThrow());
+        }
+    }
+
+    /** On an empty inbox, if a recent wait for the last votes was in vain: verify the votes that are here. */
+    void onSettled() {
+        while (nextWakeMicros != Long.MAX_VALUE && state.instances.executed() < waitsFromSequence) {
+            for (Instance instance : unexecuted()) {
+                if (!instance.isDecided()) {
+                    verifyDecisive(instance.writes);
+                    verifyDecisive(instance.accepts);
+                }
+            }
+            advanceAll();
+        }
+    }
+
+    private List<Instance> unexecuted() {
+        return state.instances.after(state.instances.executed());
+    }
+
+    /** When the first wait for last votes ends. */
+    long nextWakeMicros() {
+        return nextWakeMicros;
     }
 }

@@ -45,6 +45,7 @@ final class WireParts {
     }
 
     static Vote vote(VoteProto vote) {
+        checkArgument(vote.getSignature().size() <= SIGNATURE_BYTES_MAX, "expected a signature");
         return new Vote(
                 SignedKind.of(vote.getKind()),
                 slot(vote.getSlot()),

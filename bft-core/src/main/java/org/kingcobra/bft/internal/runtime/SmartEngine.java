@@ -44,7 +44,8 @@ final class SmartEngine implements OrderingEngine {
                 usual.pendingEnvelopesMax(),
                 TimeUnit.MILLISECONDS.toMicros(options.settings().leaderTimeoutMillis()),
                 usual.statusMicros(),
-                usual.idleStatusMicros());
+                usual.idleStatusMicros(),
+                OrderSettings.Shortcuts.USUAL);
     }
 
     /**
