@@ -58,11 +58,12 @@ final class BatchExecution {
     }
 
     private List<Reply> execute(Envelope envelope, ClientWindow window) {
-        EnvelopeExecution execution = new EnvelopeExecution(envelope, window, index -> run(envelope, index));
+        WorkShares.Share share = shares.of(envelope.client());
+        boolean isReplica = parts.state().clients.isReplica(envelope.client());
+        EnvelopeExecution execution = new EnvelopeExecution(
+                envelope, window, index -> isReplica ? runUnmetered(envelope, index) : run(envelope, index, share));
         List<Reply> replies = execution.replies(this::hasRoomAfter);
-        long resultBytes =
-                replies.stream().mapToLong(reply -> reply.result().size()).sum();
-        boolean isCutShort = resultBytes < Limits.ENVELOPE_RESULT_BYTES_MAX
+        boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(HostStatus.AHEAD);
         if (isCutShort || execution.isPutOff()) {
             waitingOn.add(envelope.digest());
@@ -76,14 +77,16 @@ final class BatchExecution {
                 && answerBytes + resultBytes < parts.rules().batchAnswerBytesMax();
     }
 
+    /** What falls due at a replica's clock reading is charged to nobody. */
+    private Reply runUnmetered(Envelope envelope, int index) {
+        parts.journal().work().start(Long.MAX_VALUE);
+        return execute(envelope, index);
+    }
+
     /** Runs the operation if its client's share of the batch allows it; {@link EnvelopeExecution#PUT_OFF} otherwise. */
-    private Reply run(Envelope envelope, int index) {
-        if (parts.state().clients.isReplica(envelope.client())) {
-            parts.journal().work().start(Long.MAX_VALUE); // what falls due is nobody's share
-            return execute(envelope, index);
-        }
+    private Reply run(Envelope envelope, int index, WorkShares.Share share) {
         int payloadBytes = envelope.operations().get(index).payload().size();
-        long steps = shares.left(envelope.client(), payloadBytes);
+        long steps = share.left(payloadBytes);
         if (steps < 0) {
             return EnvelopeExecution.PUT_OFF;
         }
@@ -91,8 +94,8 @@ final class BatchExecution {
         work.start(steps);
         Reply reply = execute(envelope, index);
         long spent = ServiceFailure.isError(reply) ? steps : steps - work.stepsLeft();
-        shares.spent(envelope.client(), payloadBytes, spent);
-        return reply.equals(EnvelopeExecution.PUT_OFF) && WorkShares.isWhole(steps, payloadBytes)
+        share.spent(payloadBytes, spent);
+        return EnvelopeExecution.isPutOff(reply) && WorkShares.isWhole(steps, payloadBytes)
                 ? Reply.refused(HostStatus.TOO_MUCH_WORK)
                 : reply;
     }
@@ -111,7 +114,9 @@ final class BatchExecution {
         Transition transition = runGuarded(command, operation.service());
         Reply reply = bounded(transition.reply());
         if (reply.effective()) {
-            transition.publications().forEach(this::publish);
+            for (int i = 0; i < transition.publications().size(); i++) {
+                publish(transition.publications().get(i));
+            }
         } else {
             parts.journal().undoTo(mark);
         }
@@ -208,7 +213,7 @@ final class BatchExecution {
     /** A copy, since it is remembered: a service may answer with a piece of something large, all of which would stay in memory. */
     private Reply bounded(Reply reply) {
         if (reply.result().isEmpty()) {
-            return reply;
+            return reply.effective() && reply.isDone() ? Reply.DONE : reply;
         }
         return reply.result().size() <= Limits.RESULT_BYTES_MAX
                 ? new Reply(

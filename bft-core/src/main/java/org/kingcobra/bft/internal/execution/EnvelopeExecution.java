@@ -23,11 +23,14 @@ final class EnvelopeExecution {
     private final List<Reply> replies;
     private Optional<ExecutedRun> run = Optional.empty();
     private boolean putOff;
+    private final long firstFree;
+    private long resultBytes;
 
     /** @param operations executes the operation at an index of the envelope */
     EnvelopeExecution(Envelope envelope, ClientWindow window, IntFunction<Reply> operations) {
         this.envelope = envelope;
         this.window = window;
+        this.firstFree = window.firstFree();
         this.operations = operations;
         this.replies = new ArrayList<>(envelope.operations().size());
     }
@@ -38,11 +41,11 @@ final class EnvelopeExecution {
      * @param hasRoom whether there is any behind so many bytes of results
      */
     List<Reply> replies(LongPredicate hasRoom) {
-        long resultBytes = 0;
+
         boolean isCut = false;
         for (int i = 0; i < envelope.operations().size(); i++) {
             Reply reply = !isCut && hasRoom.test(resultBytes) ? reply(i) : Reply.refused(HostStatus.AHEAD);
-            isCut |= reply.equals(PUT_OFF);
+            isCut |= isPutOff(reply);
             resultBytes += reply.result().size();
             replies.add(reply);
         }
@@ -56,7 +59,7 @@ final class EnvelopeExecution {
             return Reply.refused(HostStatus.EXPIRED);
         }
         long fingerprint = envelope.operations().get(index).fingerprint();
-        Optional<ExecutedRun> earlier = window.find(number);
+        Optional<ExecutedRun> earlier = number < firstFree ? window.find(number) : Optional.empty();
         if (earlier.isPresent()) {
             endRun();
             return earlier.get().fingerprint(number) == fingerprint
@@ -76,12 +79,20 @@ final class EnvelopeExecution {
     private boolean isPutOff(int index, Reply reply) {
         boolean isChangePending =
                 envelope.operations().get(index).service() == HostCommands.TAG && reply.is(HostStatus.CHANGE_PENDING);
-        return isChangePending || reply.equals(PUT_OFF);
+        return isChangePending || isPutOff(reply);
+    }
+
+    static boolean isPutOff(Reply reply) {
+        return !reply.effective() && reply.equals(PUT_OFF);
     }
 
     /** Whether one of them was not executed and is not remembered: it will be, once the change has taken effect. */
     boolean isPutOff() {
         return putOff;
+    }
+
+    long resultBytes() {
+        return resultBytes;
     }
 
     private ExecutedRun openRun(int index) {

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 
@@ -76,7 +77,7 @@ final class ExecutedRun {
 
     boolean hasEqualReplies() {
         for (int i = 1; i < count; i++) {
-            if (!replies[i].equals(replies[0])) {
+            if (!Objects.equals(replies[i], replies[0])) {
                 return false;
             }
         }

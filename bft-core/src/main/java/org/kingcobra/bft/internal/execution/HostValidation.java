@@ -2,9 +2,9 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
@@ -31,8 +31,8 @@ public final class HostValidation implements Validation {
     @Override
     public Verdict judge(Batch batch, long sequence) {
         boolean isValid = true;
-        Set<Digest> digests = new TreeSet<>();
-        Set<ClientId> clocks = new TreeSet<>();
+        Set<Digest> digests = new LinkedHashSet<>();
+        Set<ClientId> clocks = new LinkedHashSet<>();
         for (int i = 0; i < batch.envelopes().size(); i++) {
             ByteString bytes = batch.envelopes().get(i);
             Optional<Envelope> envelope = envelopes.read(bytes, batch.digests().get(i));
@@ -71,8 +71,8 @@ public final class HostValidation implements Validation {
 
     @Override
     public Batch proposable(Batch waiting) {
-        Set<Digest> digests = new TreeSet<>();
-        Set<ClientId> clocks = new TreeSet<>();
+        Set<Digest> digests = new LinkedHashSet<>();
+        Set<ClientId> clocks = new LinkedHashSet<>();
         return waiting.only(i -> envelopes
                 .read(waiting.envelopes().get(i), waiting.digests().get(i))
                 .filter(valid -> isOpen(valid) && digests.add(valid.digest()) && tellsNoClockTwice(valid, clocks))
@@ -105,7 +105,7 @@ public final class HostValidation implements Validation {
         } else if (!isOpen(valid)) {
             return Applicant.refused(
                     "expected operation numbers that a client can have reached by now, got up to " + (valid.end() - 1));
-        } else if (!tellsNoClockTwice(valid, new TreeSet<>())) { // it would be pending for ever, ahead of others
+        } else if (!tellsNoClockTwice(valid, new LinkedHashSet<>())) { // it would be pending for ever, ahead of others
             return Applicant.refused("expected one clock reading at most");
         }
         return Applicant.of(valid.client());

@@ -18,6 +18,9 @@ import org.kingcobra.bft.state.MalformedStateException;
 
 /** A client's window as bytes; equal windows give equal bytes. */
 final class WindowCodec {
+    private static final OperationResult DONE =
+            OperationResult.newBuilder().setEffective(true).build();
+
     private WindowCodec() {}
 
     static ByteString encode(ClientWindow window) {
@@ -70,6 +73,9 @@ final class WindowCodec {
     }
 
     static OperationResult encode(Reply reply) {
+        if (reply.effective() && reply.isDone() && reply.result().isEmpty()) {
+            return DONE;
+        }
         return OperationResult.newBuilder()
                 .setEffective(reply.effective())
                 .setStatus(reply.status())

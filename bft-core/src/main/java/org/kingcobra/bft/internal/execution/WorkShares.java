@@ -18,13 +18,12 @@ final class WorkShares {
 
     private static final int PAYLOAD_BYTES_PER_STEP = 16;
 
-    private final Map<ClientId, Long> leftByClient = new LinkedHashMap<>();
+    private final Map<ClientId, Share> byClient = new LinkedHashMap<>();
 
     private long left = BATCH_STEPS_MAX;
 
-    /** What the client's next command may cost beside its size; below 0 if it has to wait. */
-    long left(ClientId client, int payloadBytes) {
-        return Math.min(left, leftByClient.getOrDefault(client, CLIENT_STEPS_MAX)) - own(payloadBytes);
+    Share of(ClientId client) {
+        return byClient.computeIfAbsent(client, unused -> new Share());
     }
 
     /** Whether no batch has more room for a command of this size than {@code steps}. */
@@ -36,9 +35,19 @@ final class WorkShares {
         return OPERATION_STEPS + payloadBytes / PAYLOAD_BYTES_PER_STEP;
     }
 
-    void spent(ClientId client, int payloadBytes, long steps) {
-        long all = own(payloadBytes) + steps;
-        left -= all;
-        leftByClient.merge(client, CLIENT_STEPS_MAX - all, (before, unused) -> before - all);
+    /** One client's part. */
+    final class Share {
+        private long ownLeft = CLIENT_STEPS_MAX;
+
+        /** What the next command may cost beside its size; below 0 if it has to wait. */
+        long left(int payloadBytes) {
+            return Math.min(left, ownLeft) - own(payloadBytes);
+        }
+
+        void spent(int payloadBytes, long steps) {
+            long all = own(payloadBytes) + steps;
+            left -= all;
+            ownLeft -= all;
+        }
     }
 }

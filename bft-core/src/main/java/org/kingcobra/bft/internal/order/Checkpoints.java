@@ -45,7 +45,7 @@ final class Checkpoints {
         ImmutableSortedMap<Long, Digest> reached = ImmutableSortedMap.copyOfSorted(ownStates);
         reached.forEach((sequence, digest) -> {
             boolean isSigned = Optional.ofNullable(votes.get(sequence))
-                    .flatMap(box -> box.of(state.me))
+                    .flatMap(box -> box.of(state.me).stream().findAny())
                     .isPresent();
             if (state.takesPart() && !isSigned && sequence > state.instances.stableSequence()) {
                 sign(sequence, digest);

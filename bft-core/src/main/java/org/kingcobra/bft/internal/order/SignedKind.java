@@ -2,6 +2,8 @@ package org.kingcobra.bft.internal.order;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableList;
+
 /** What a replica signs, so that a signature of one kind is none of another. */
 public enum SignedKind {
     PROPOSE(1),
@@ -12,6 +14,8 @@ public enum SignedKind {
     CHECKPOINT(6),
     SYNC(7);
 
+    private static final ImmutableList<SignedKind> ALL = ImmutableList.copyOf(values());
+
     private final int code;
 
     SignedKind(int code) {
@@ -19,9 +23,8 @@ public enum SignedKind {
     }
 
     static SignedKind of(int code) {
-        checkArgument(
-                code >= 1 && code <= values().length, "expected a kind from 1 to %s, got %s", values().length, code);
-        return values()[code - 1];
+        checkArgument(code >= 1 && code <= ALL.size(), "expected a kind from 1 to %s, got %s", ALL.size(), code);
+        return ALL.get(code - 1);
     }
 
     int code() {

@@ -11,4 +11,18 @@ public record Slot(long membership, long regency, long sequence) {
     public Slot at(long otherSequence) {
         return new Slot(membership, regency, otherSequence);
     }
+
+    /** Written out, since the generated one is slow until it is compiled. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Slot slot
+                && slot.sequence == sequence
+                && slot.regency == regency
+                && slot.membership == membership;
+    }
+
+    @Override
+    public int hashCode() {
+        return (Long.hashCode(membership) * 31 + Long.hashCode(regency)) * 31 + Long.hashCode(sequence);
+    }
 }

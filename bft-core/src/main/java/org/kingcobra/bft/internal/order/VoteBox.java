@@ -4,6 +4,7 @@ import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,21 +92,21 @@ final class VoteBox {
     }
 
     Optional<Vote> unverifiedOf(int replica) {
-        return find(unverified, replica);
-    }
 
-    /** A verified vote of the replica. */
-    Optional<Vote> of(int replica) {
-        return find(verified, replica);
-    }
-
-    private static Optional<Vote> find(List<Vote> votes, int replica) {
-        for (Vote vote : votes) {
+        for (Vote vote : unverified) {
             if (vote.replica() == replica) {
                 return Optional.of(vote);
             }
         }
         return Optional.empty();
+    }
+
+    /** The verified votes of the replica, lowest regency first. */
+    List<Vote> of(int replica) {
+        return verified.stream()
+                .filter(vote -> vote.replica() == replica)
+                .sorted(Comparator.comparingLong(vote -> vote.slot().regency()))
+                .toList();
     }
 
     void dropUnverified(int replica) {

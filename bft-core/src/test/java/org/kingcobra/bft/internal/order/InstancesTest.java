@@ -132,7 +132,7 @@ class InstancesTest {
         assertTrue(instance.proposal().isEmpty());
         assertTrue(instance.ownWrite().isPresent() && instance.ownAccept().isPresent());
         assertTrue(instance.lock().isPresent());
-        assertTrue(instance.writes.of(1).isPresent() && instance.accepts.of(1).isPresent());
+        assertTrue(instance.writes.of(1).size() == 1 && instance.accepts.of(1).size() == 1);
         assertTrue(instance.writes.of(2).isEmpty() && instance.accepts.of(2).isEmpty());
         instance.startOver(1);
         assertFalse(instance.isVotedOn());
