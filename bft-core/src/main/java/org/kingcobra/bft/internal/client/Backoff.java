@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.client;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -73,7 +74,7 @@ final class Backoff<C> {
         }
     }
 
-    private boolean isOverload(TreeMap<Integer, Refusal> byReplica) {
+    private boolean isOverload(Map<Integer, Refusal> byReplica) {
         return byReplica.size() >= size.oneCorrect();
     }
 

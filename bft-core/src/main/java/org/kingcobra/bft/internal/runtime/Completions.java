@@ -28,7 +28,7 @@ final class Completions {
     private final Room room;
     private final ArrayDeque<Outcomes> waiting = new ArrayDeque<>();
     private boolean running;
-    private @Nullable Outcomes seen;
+    private @Nullable AtomicInteger seen;
     private int seenNext;
     private boolean watched;
 
@@ -154,8 +154,8 @@ final class Completions {
     private void look() {
         boolean isStuck;
         synchronized (this) {
-            Outcomes first = waiting.peek();
-            int next = first == null ? 0 : first.next().get();
+            AtomicInteger first = waiting.isEmpty() ? null : waiting.element().next();
+            int next = first == null ? 0 : first.get();
             isStuck = first != null && first == seen && next == seenNext;
             seen = first;
             seenNext = next;
