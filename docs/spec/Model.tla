@@ -1,5 +1,5 @@
 ------------------------------- MODULE Model -------------------------------
-(* A small group for TLC: four replicas, one of which lies.                *)
+(* A small group for TLC: four replicas, one of which is faulty.           *)
 EXTENDS Ordering, TLC
 
 CONSTANTS c1, c2, c3, a, b

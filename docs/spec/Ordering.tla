@@ -4,19 +4,19 @@
 (* restarts.  See docs/PROTOCOL.md, sections 2, 3 and 11, whose argument   *)
 (* for safety is checked here for small groups.                            *)
 (*                                                                         *)
-(* The network and the F liars are as bad as can be.  Whatever a correct   *)
+(* The network and F replicas are Byzantine.  Anything that a correct      *)
 (* replica has signed can be shown to anybody at any later time, or never. *)
-(* A liar signs whatever helps, so it is in every quorum.  A leader may    *)
+(* A faulty replica signs anything, so it is in every quorum. A leader may *)
 (* propose anything to anybody: nothing here depends on who leads.         *)
 (*                                                                         *)
 (* Left out: batches' contents and validity, checkpoints (the log begins   *)
-(* at 1), memberships, lives without memory.                               *)
+(* at 1), memberships, amnesiac replicas.                                  *)
 (***************************************************************************)
 EXTENDS Integers, FiniteSets
 
 CONSTANTS
     Correct,      \* the correct replicas
-    F,            \* how many others lie
+    F,            \* how many others are faulty
     Values,       \* batches that leaders propose
     Window,       \* W, sequences in flight
     LastSequence,
@@ -49,13 +49,21 @@ vars == <<wrote, accepted, executed, promised, entered, started, choice, shown>>
 Max(set) == CHOOSE x \in set : \A y \in set : y <= x
 
 -----------------------------------------------------------------------------
-(* Certificates: a quorum of votes, some by liars.                         *)
+(* Certificates: a quorum of votes, some by faulty replicas.               *)
 
 Signed(votes, r, s, v) == Cardinality({i \in Correct : votes[i][r][s] = v}) + F >= Quorum
 
 IsWritten(r, s, v) == Signed(wrote, r, s, v)
 
 IsDecided(s, v) == \E r \in Regencies : Signed(accepted, r, s, v)
+
+(* The shortcut: a replica counts votes by their links and checks no       *)
+(* signature.  The F faulty replicas send votes with invalid signatures.   *)
+Unchecked == IF Flaw = "believes a bare quorum" THEN Quorum ELSE Quorum + F
+
+Valid(votes, r, s, v) == Cardinality({i \in Correct : votes[i][r][s] = v})
+
+Believed(votes, r, s, v) == Valid(votes, r, s, v) + F >= Unchecked
 
 -----------------------------------------------------------------------------
 (* The normal case.                                                        *)
@@ -65,7 +73,7 @@ Votes(i) == started[i] /\ entered[i] = promised[i]
 IsInWindow(i, s) == executed[i] < s /\ s <= executed[i] + Window
 
 (* What a replica may WRITE: up to the end of the choice what was chosen,  *)
-(* and nothing where it was decided before; behind it any proposal.        *)
+(* and nothing where it was decided before; after it any proposal.         *)
 MayWrite(i, s) ==
     IF s > choice[i].last THEN Values
     ELSE IF s > choice[i].executed THEN {choice[i].values[s]} ELSE {}
@@ -111,7 +119,7 @@ Lock(i, s) ==
 
 NoStopData == [executed |-> -1, locks |-> [s \in Sequences |-> NoLock]]
 
-(* Once for each regency, at any time behind the promise.                  *)
+(* Once for each regency, at any time after the promise.                   *)
 Show(i, r) ==
     /\ entered[i] <= r /\ r <= promised[i] /\ r > 0
     /\ shown[i][r] = NoStopData
@@ -119,17 +127,17 @@ Show(i, r) ==
                     [executed |-> executed[i], locks |-> [s \in Sequences |-> Lock(i, s)]]]
     /\ UNCHANGED <<wrote, accepted, executed, promised, entered, started, choice>>
 
-(* What a liar can prove that it has executed.                             *)
+(* What a faulty replica can prove that it has executed.                   *)
 Provable == {e \in 0..LastSequence :
                 \A s \in Sequences : s <= e /\ s > e - Window => \E v \in Votable : IsDecided(s, v)}
 
-(* What a liar can show for a sequence in a STOPDATA of regency r; the     *)
+(* What a faulty STOPDATA of regency r can hold for a sequence; the        *)
 (* rank of a decision is above that of all locks.                          *)
 Certificates(r, s) ==
     {[regency |-> q, value |-> v] : q \in {p \in 0..(r - 1) : \E v \in Votable : IsWritten(p, s, v)}, v \in Votable}
         \cap [regency : Regencies, value : Votable]
 
-LiarsLocks(r, s) ==
+FaultyLocks(r, s) ==
     {NoLock}
         \cup {c \in Certificates(r, s) : IsWritten(c.regency, s, c.value)}
         \cup {[regency |-> LastRegency + 1, value |-> v] : v \in {w \in Votable : IsDecided(s, w)}}
@@ -148,21 +156,21 @@ Chosen(e, locks) ==
 
 SyncSize == IF Flaw = "starts from a quorum less one" THEN Quorum - 1 ELSE Quorum
 
-(* A SYNC of regency r: Q STOPDATAs, of which those of liars show          *)
-(* whatever can be certified.                                              *)
+(* A SYNC of regency r: Q STOPDATAs, of which the faulty ones show         *)
+(* anything that can be certified.                                         *)
 Syncs(r) ==
     UNION {
         LET senders == {i \in Correct : shown[i][r] # NoStopData}
-            liars == SyncSize - Cardinality(from)
+            faulty == SyncSize - Cardinality(from)
             known == {shown[i][r].executed : i \in from}
             of(s) == {shown[i][r].locks[s] : i \in from} \cup {NoLock}
-        IN  IF ~(from \subseteq senders) \/ liars < 0 \/ liars > F THEN {}
-            ELSE IF liars = 0
+        IN  IF ~(from \subseteq senders) \/ faulty < 0 \/ faulty > F THEN {}
+            ELSE IF faulty = 0
             THEN {Chosen(Max(known), [s \in Sequences |-> Strongest(of(s))])}
-            ELSE {Chosen(Max(known \cup {e}), [s \in Sequences |-> Strongest(of(s) \cup {lie[s]})]) :
+            ELSE {Chosen(Max(known \cup {e}), [s \in Sequences |-> Strongest(of(s) \cup {claim[s]})]) :
                     e \in Provable,
-                    lie \in {l \in [Sequences -> UNION {LiarsLocks(r, s) : s \in Sequences}] :
-                                \A s \in Sequences : l[s] \in LiarsLocks(r, s)}}
+                    claim \in {l \in [Sequences -> UNION {FaultyLocks(r, s) : s \in Sequences}] :
+                                \A s \in Sequences : l[s] \in FaultyLocks(r, s)}}
         : from \in SUBSET Correct}
 
 Start(i, r) ==
@@ -208,6 +216,11 @@ Spec == Init /\ [][Next]_vars
 (* Stronger than that no two replicas execute different batches: no two    *)
 (* certificates of decisions can ever be shown for different ones.         *)
 Agreement == \A s \in Sequences : \A v, w \in Votable : IsDecided(s, v) /\ IsDecided(s, w) => v = w
+
+(* What a replica believes is a certificate without any faulty signature.  *)
+(* So Believed implies Signed, and the shortcut adds no step to Next.      *)
+BelievedIsProvable == \A votes \in {wrote, accepted}, r \in Regencies, s \in Sequences, v \in Votable :
+    Believed(votes, r, s, v) => Valid(votes, r, s, v) >= Quorum
 
 (* Locks of one slot are for one value.                                    *)
 OneValueInASlot == \A r \in Regencies, s \in Sequences : \A v, w \in Votable :

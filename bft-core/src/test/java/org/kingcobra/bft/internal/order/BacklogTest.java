@@ -21,6 +21,12 @@ class BacklogTest {
     }
 
     @Test
+    void aFastGroupNeedNotWaitForTheEndOfAPeriod() {
+        backlog.ordered(1_000, 0, 1);
+        assertEquals(1_000, backlog.bytesMax());
+    }
+
+    @Test
     void aGroupThatIsLateMayHaveAsMuchPendingAsItHasOrderedInAPeriod() {
         backlog.ordered(1_000, 2 * PERIOD_MICROS, 2 * PERIOD_MICROS);
         assertEquals(500, backlog.bytesMax());

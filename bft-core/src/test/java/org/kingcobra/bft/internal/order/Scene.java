@@ -26,17 +26,24 @@ final class Scene {
     final OrderingReplica replica;
     long now = 1;
 
-    private Scene(int me, Incarnation life) {
+    int signatureChecks;
+
+    Scene(int me, Incarnation life, OrderSettings settings) {
         this.me = me;
-        this.replica = new OrderingReplica(new Replica(MEMBERSHIP, me, KEYS.get(me)), SETTINGS, validation, life);
+        Membership counting = new Membership(
+                Digest.ZERO, 0, KEYS.stream().map(Identity::id).toList(), (signer, digest, signature) -> {
+                    signatureChecks++;
+                    return Ed25519.fastest().verify(signer, digest, signature);
+                });
+        this.replica = new OrderingReplica(new Replica(counting, me, KEYS.get(me)), settings, validation, life);
     }
 
     static Scene of(int me) {
-        return new Scene(me, Incarnation.first(4));
+        return of(me, Incarnation.first(4));
     }
 
     static Scene of(int me, Incarnation life) {
-        return new Scene(me, life);
+        return new Scene(me, life, SETTINGS);
     }
 
     static Batch batch(String... envelopes) {

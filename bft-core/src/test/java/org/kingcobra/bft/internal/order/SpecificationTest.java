@@ -37,6 +37,12 @@ class SpecificationTest {
     }
 
     @Test
+    void aBareQuorumOfUnverifiedVotesIsNoCertificate() throws Exception {
+        Run run = check("Flaw = \"believes a bare quorum\"");
+        assertTrue(run.output().contains("Invariant BelievedIsProvable is violated"), run::output);
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
     void theRulesKeepAgreement() throws Exception {
         Run run = check(HOLDS);

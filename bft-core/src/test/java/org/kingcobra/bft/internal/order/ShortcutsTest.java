@@ -1,0 +1,160 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.Scene.ONE;
+import static org.kingcobra.bft.internal.order.Scene.TWO;
+import static org.kingcobra.bft.internal.order.Scene.batch;
+import static org.kingcobra.bft.internal.order.Scene.cast;
+import static org.kingcobra.bft.internal.order.Scene.find;
+import static org.kingcobra.bft.internal.order.Scene.propose;
+import static org.kingcobra.bft.internal.order.Scene.said;
+import static org.kingcobra.bft.internal.order.SignedKind.ACCEPT;
+import static org.kingcobra.bft.internal.order.SignedKind.WRITE;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The savings of docs/PROTOCOL.md, section 2, and that a faulty replica gains nothing by them. */
+class ShortcutsTest {
+    private static final long WAIT_MICROS = 10;
+    private static final OrderSettings SETTINGS =
+            new OrderSettings(8, 32, 3, 100, 64, 1_000, 100, 200, new OrderSettings.Shortcuts(WAIT_MICROS, 3, true));
+
+    private final Scene leader = new Scene(0, Incarnation.first(4), SETTINGS);
+    private final Scene follower = new Scene(1, Incarnation.first(4), SETTINGS);
+
+    private static Message unsigned(int replica, SignedKind kind, Batch batch) {
+        return new Message.Cast(new Vote(kind, new Slot(0, 0, 1), batch.digest(), replica, ByteString.EMPTY));
+    }
+
+    private List<Effect> votes(SignedKind kind, long sequence, int... replicas) {
+        List<Effect> effects = new ArrayList<>();
+        for (int replica : replicas) {
+            effects.addAll(follower.hear(replica, cast(replica, kind, 0, sequence, ONE)));
+        }
+        return effects;
+    }
+
+    @Test
+    void withAllVotesADecisionCostsAFollowerOneSignatureCheck() {
+        follower.hear(0, propose(0, 1, ONE));
+        assertEquals(List.of("ACCEPT 0.1"), said(votes(WRITE, 1, 0, 2, 3)));
+        assertTrue(find(votes(ACCEPT, 1, 0, 2, 3), Effect.Deliver.class).isPresent());
+        assertEquals(1, follower.signatureChecks);
+    }
+
+    @Test
+    void aDecisionWithOneInvalidSignatureOfFourConvincesAStranger() {
+        follower.hear(0, propose(0, 1, ONE));
+        votes(WRITE, 1, 0, 2, 3);
+        follower.hear(0, unsigned(0, ACCEPT, ONE));
+        Certificate decision =
+                find(votes(ACCEPT, 1, 2, 3), Effect.Deliver.class).orElseThrow().decision();
+        assertTrue(decision.isValid(MEMBERSHIP, ACCEPT));
+
+        TreeMap<Integer, ByteString> twoInvalid = new TreeMap<>(decision.signatures());
+        twoInvalid.put(3, ByteString.EMPTY);
+        assertFalse(
+                new Certificate(ACCEPT, decision.slot(), decision.digest(), twoInvalid).isValid(MEMBERSHIP, ACCEPT));
+    }
+
+    @Test
+    void aSilentReplicaIsWaitedForOnce() {
+        follower.hear(0, propose(0, 1, ONE));
+        assertEquals(List.of(), said(votes(WRITE, 1, 0, 2)));
+        assertEquals(follower.now + WAIT_MICROS, follower.replica.nextWakeMicros());
+        assertEquals(List.of("ACCEPT 0.1"), said(follower.tickAt(follower.now + WAIT_MICROS)));
+        follower.hear(0, propose(0, 2, ONE));
+        assertEquals(List.of("ACCEPT 0.2"), said(votes(WRITE, 2, 0, 2)));
+    }
+
+    @Test
+    void aBareQuorumWithAnInvalidSignatureLocksNothing() {
+        follower.hear(0, propose(0, 1, ONE));
+        votes(WRITE, 1, 0);
+        assertEquals(List.of(), said(follower.hear(2, unsigned(2, WRITE, ONE))));
+        assertEquals(List.of(), said(follower.tickAt(follower.now + WAIT_MICROS)));
+        assertEquals(List.of("ACCEPT 0.1"), said(votes(WRITE, 1, 3)));
+    }
+
+    @Test
+    void oneLinkCannotVouchForOtherReplicas() {
+        follower.hear(0, propose(0, 1, ONE));
+        for (int replica : List.of(0, 2, 3)) {
+            assertEquals(List.of(), said(follower.hear(0, unsigned(replica, WRITE, ONE))));
+        }
+        assertEquals(Optional.of(Refusal.INVALID_SIGNATURE), follower.replica.refusal());
+    }
+
+    @Test
+    void anUnverifiedVoteIsEvidenceOnlyIfItIsSigned() {
+        votes(WRITE, 1, 2);
+        Evidence evidence = find(follower.hear(2, cast(2, WRITE, 0, 1, TWO)), Effect.Report.class)
+                .orElseThrow()
+                .evidence();
+        assertTrue(evidence.accused() == 2 && evidence.isSigned(MEMBERSHIP));
+        follower.hear(3, unsigned(3, WRITE, ONE));
+        assertEquals(List.of(), follower.hear(3, cast(3, WRITE, 0, 1, TWO)));
+    }
+
+    @Test
+    void aLargeBatchTravelsAsDigests() {
+        Message sent = find(leader.submit("large"), Effect.Broadcast.class)
+                .orElseThrow()
+                .message();
+        assertInstanceOf(Message.ProposeDigests.class, sent);
+        follower.submit("large");
+        assertEquals(
+                List.of("WRITE 0.1"),
+                said(follower.hear(
+                        0, MessageCodec.decode(MessageCodec.encode(sent)).orElseThrow())));
+    }
+
+    @Test
+    void aFollowerThatLacksAnEnvelopeFetchesTheBatchOnce() {
+        Message sent = find(leader.submit("large"), Effect.Broadcast.class)
+                .orElseThrow()
+                .message();
+        Message fetch =
+                find(follower.hear(0, sent), Effect.Send.class).orElseThrow().message();
+        assertEquals(List.of(), follower.hear(0, sent));
+        Message found =
+                find(leader.hear(1, fetch), Effect.Send.class).orElseThrow().message();
+        assertEquals(List.of("WRITE 0.1"), said(follower.hear(0, found)));
+    }
+
+    @Test
+    void digestsDoNotSmuggleInAnOversizedBatch() {
+        Batch oversized = batch("a".repeat(60), "b".repeat(60));
+        follower.hear(0, propose(0, 1, oversized).inlineUpTo(0));
+        assertEquals(List.of(), follower.hear(0, new Message.FoundBatch(1, oversized)));
+        assertEquals(Optional.of(Refusal.MALFORMED), follower.replica.refusal());
+    }
+
+    @Test
+    void twoProposalsByDigestConvictTheLeader() {
+        follower.hear(0, propose(0, 1, ONE).inlineUpTo(0));
+        assertTrue(find(follower.hear(0, propose(0, 1, TWO).inlineUpTo(0)), Effect.Report.class)
+                .isPresent());
+    }
+
+    @Test
+    void batchesGrowWhileEarlierOnesAreUndecided() {
+        List<String> triggers = Stream.of("a", "b", "c", "d", "e", "f", "g", "h")
+                .filter(envelope -> !leader.submit(envelope).isEmpty())
+                .toList();
+        assertEquals(List.of("a", "b", "d", "g"), triggers);
+        leader.decides(4, batch("e", "f", "g"));
+        leader.decides(3, batch("c", "d"));
+        assertEquals(List.of("PROPOSE 0.5", "WRITE 0.5"), said(leader.decides(2, batch("b"))));
+    }
+}
