@@ -61,7 +61,7 @@ class SimulationTest {
     void aFaultyReplicaIsNamed() {
         try (FaultyReplicas replicas = FaultyReplicas.start(4, GroupOptions.DEFAULT, Mount.of(Guestbook::new));
                 Client client = replicas.group().client(Identities.generate())) {
-            replicas.begin(2, Behaviour.LYING_REPLIES);
+            replicas.begin(2, Behaviour.FALSE_REPLIES);
             while (client.faults().isEmpty()) {
                 client.execute("hello"); // the answers are right all the same
             }

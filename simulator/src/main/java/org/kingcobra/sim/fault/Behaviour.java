@@ -23,17 +23,17 @@ public enum Behaviour {
     /** Sends what cannot be read. */
     GARBAGE,
     /** Gives another state, or one that nobody has come to, or other decisions, to who catches up. */
-    LIES_IN_STATE_TRANSFER,
+    FALSE_STATE,
     /** Hides, or ages, what it knows from a new leader. */
-    LIES_IN_STOP_DATA,
+    FALSE_STOP_DATA,
     /** Starts a regency from a chosen, altered or incomplete set of STOPDATAs, and proposes as if none bound it. */
-    LIES_IN_SYNC,
+    FALSE_SYNC,
     /** Votes for two values. */
     DOUBLE_VOTER,
     /** Speaks in another's name. */
     IMPERSONATOR,
     /** Tells a time that is not. */
-    TIME_LIAR,
+    FALSE_TIME,
     /** Speaks of regencies and sequences long past. */
     STALE,
     /** Sends another batch under a vote for its digest, also one that differs in a byte of one signature alone. */
@@ -41,7 +41,7 @@ public enum Behaviour {
     /** Sends some peers votes whose signatures are not valid. */
     INVALID_SIGNATURES,
     /** Answers clients and reads with what was not executed. */
-    LYING_REPLIES,
+    FALSE_REPLIES,
     /** Votes, and keeps the batches to itself. */
     WITHHOLDING,
     /** As leader never orders one client's envelopes. */

@@ -87,7 +87,7 @@ public final class PlanGenerator {
         faults.add(new Byzantine(seat, window, behaviour));
         boolean isFollowedUp = random.below(2) == 0;
         if (DIVIDING.contains(behaviour) && isFollowedUp) {
-            faults.add(new Byzantine(seat, TimeSpan.ever(), Behaviour.LIES_IN_STOP_DATA));
+            faults.add(new Byzantine(seat, TimeSpan.ever(), Behaviour.FALSE_STOP_DATA));
         }
         if (PATIENT.contains(behaviour) && isFollowedUp && swarm.enabled().contains(FaultKind.CRASH)) {
             addWhatItWaitsFor(seat, behaviour, window.fromMicros());
@@ -111,7 +111,7 @@ public final class PlanGenerator {
         if (seat > 1 || random.below(4) > 0) {
             return random.pick(Behaviour.class);
         }
-        return seat == 1 ? Behaviour.LIES_IN_SYNC : random.pick(PATIENT);
+        return seat == 1 ? Behaviour.FALSE_SYNC : random.pick(PATIENT);
     }
 
     /** They begin together, and some do something else besides. */

@@ -34,7 +34,7 @@ class FaultyReplicasIT {
 
     /** What a replica cannot do without signing two things, or something that no client has signed. */
     private static final Set<Behaviour> PROVABLE =
-            EnumSet.of(Behaviour.EQUIVOCATOR, Behaviour.FORGER, Behaviour.DOUBLE_VOTER, Behaviour.LYING_REPLIES);
+            EnumSet.of(Behaviour.EQUIVOCATOR, Behaviour.FORGER, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_REPLIES);
 
     /** Counts the commands that it has executed. */
     private static final class Counting implements StateMachine {

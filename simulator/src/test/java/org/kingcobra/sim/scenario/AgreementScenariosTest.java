@@ -95,7 +95,7 @@ class AgreementScenariosTest {
         for (int victim = 0; victim < 4; victim++) {
             for (long at = 1_000; at < 12_000; at += 2_000) {
                 Stage.of(victim, 4)
-                        .lies(0, Behaviour.EQUIVOCATOR, Behaviour.LIES_IN_STOP_DATA)
+                        .lies(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_STOP_DATA)
                         .cutOff(victim, at, at + 700_000)
                         .survives()
                         .lied(Behaviour.EQUIVOCATOR);
@@ -110,15 +110,15 @@ class AgreementScenariosTest {
         long inSyncs = 0;
         for (int seed = 0; seed < 2 * SEEDS; seed++) {
             Stage few = Stage.of(seed, 4)
-                    .lies(2, Behaviour.LIES_IN_STOP_DATA, Behaviour.DOUBLE_VOTER)
+                    .lies(2, Behaviour.FALSE_STOP_DATA, Behaviour.DOUBLE_VOTER)
                     .cutOff(0, 4_000, 600_000)
                     .survives();
             inStopDatas += few.lies()
                     .count(2, message -> message instanceof Message.StopData said && isFalse(few, said.data()));
             Stage many = Stage.of(seed + 100, 7)
                     .rough()
-                    .lies(0, Behaviour.LIES_IN_STOP_DATA, Behaviour.SLOW_LEADER)
-                    .lies(1, Behaviour.LIES_IN_SYNC, Behaviour.LIES_IN_STOP_DATA)
+                    .lies(0, Behaviour.FALSE_STOP_DATA, Behaviour.SLOW_LEADER)
+                    .lies(1, Behaviour.FALSE_SYNC, Behaviour.FALSE_STOP_DATA)
                     .cutOff(0, 5_000, 600_000)
                     .survives();
             inSyncs += many.lies()
@@ -150,7 +150,7 @@ class AgreementScenariosTest {
         for (int seed = 0; seed < 2 * SEEDS; seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
             Stage stage = Stage.of(seed, 4)
-                    .lies(1, Behaviour.LIES_IN_SYNC, Behaviour.EQUIVOCATOR)
+                    .lies(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)
                     .cutOff(0, 5_000, 400_000)
                     .survives();
             stage.lies()
@@ -206,8 +206,8 @@ class AgreementScenariosTest {
         int convicted = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 7)
-                    .lies(0, Behaviour.EQUIVOCATOR, Behaviour.LIES_IN_SYNC)
-                    .lies(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.LIES_IN_STOP_DATA)
+                    .lies(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC)
+                    .lies(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_STOP_DATA)
                     .survives();
             convicted += stage.accused().contains(0) ? 1 : 0;
         }
@@ -215,9 +215,9 @@ class AgreementScenariosTest {
         Stage.of(1, 10)
                 .rough()
                 .lies(0, Behaviour.EQUIVOCATOR)
-                .lies(1, Behaviour.LIES_IN_SYNC, Behaviour.DOUBLE_VOTER)
-                .lies(2, Behaviour.FORGER, Behaviour.LIES_IN_STOP_DATA)
+                .lies(1, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER)
+                .lies(2, Behaviour.FORGER, Behaviour.FALSE_STOP_DATA)
                 .survives()
-                .lied(Behaviour.EQUIVOCATOR, Behaviour.LIES_IN_SYNC, Behaviour.DOUBLE_VOTER);
+                .lied(Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER);
     }
 }

@@ -261,8 +261,8 @@ class ForgeryScenariosTest {
     void aClientBelievesNoLiarHoweverManyAnswersItSends() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 7)
-                    .lies(2, Behaviour.LYING_REPLIES)
-                    .lies(5, Behaviour.LYING_REPLIES)
+                    .lies(2, Behaviour.FALSE_REPLIES)
+                    .lies(5, Behaviour.FALSE_REPLIES)
                     .survives();
             assertEquals(Set.of(2, 5), stage.lies().blamed(), "clients have heard both");
         }

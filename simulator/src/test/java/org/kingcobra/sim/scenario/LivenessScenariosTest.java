@@ -42,7 +42,7 @@ class LivenessScenariosTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 7)
                     .lies(0, Behaviour.SILENT_LEADER)
-                    .lies(1, Behaviour.LIES_IN_SYNC, Behaviour.CENSOR)
+                    .lies(1, Behaviour.FALSE_SYNC, Behaviour.CENSOR)
                     .survives();
             assertTrue(stage.regency(2) >= 2, () -> "one of them leads still: " + stage);
         }
@@ -138,13 +138,13 @@ class LivenessScenariosTest {
     @Attack("L5")
     void clocksThatJumpRunWrongOrLieMoveAgreedTimeNoFurtherThanACorrectOneShows() {
         String replay = "v1:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.3.20000:2000000:within.clock20000:"
-                + "byz,1,0-ever,TIME_LIAR+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
+                + "byz,1,0-ever,FALSE_TIME+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
                 + "+pause,3,500000-1200000+links,0-ever,100,1000,10000,0,0";
         for (int seed = 0; seed < SEEDS; seed++) {
             SimReport report = Simulation.run(Scenario.parse(replay).withSeed(seed));
             assertEquals(List.of(), report.violations(), "seed " + seed);
             assertTrue(report.marks().has(Mark.TIME_AGREED));
-            assertTrue(report.lies().containsKey(Behaviour.TIME_LIAR), "no clock has lied");
+            assertTrue(report.lies().containsKey(Behaviour.FALSE_TIME), "no clock has lied");
         }
     }
 
@@ -153,7 +153,7 @@ class LivenessScenariosTest {
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage =
-                    Stage.of(seed, 4).lies(2, Behaviour.TIME_LIAR).survives().lied(Behaviour.TIME_LIAR);
+                    Stage.of(seed, 4).lies(2, Behaviour.FALSE_TIME).survives().lied(Behaviour.FALSE_TIME);
             assertEquals(0, stage.latestTimeMicros(), "agreed time before f+1 replicas have told theirs");
         }
     }

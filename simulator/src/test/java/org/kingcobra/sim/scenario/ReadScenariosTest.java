@@ -23,7 +23,7 @@ class ReadScenariosTest {
     private static final int SEEDS = 10;
 
     @ParameterizedTest
-    @ValueSource(strings = {"STALE", "LYING_REPLIES"})
+    @ValueSource(strings = {"STALE", "FALSE_REPLIES"})
     @Attack("L18")
     void equalAnswersOfALiarAndALaggardAreNotRead(String behaviour) {
         for (int seed = 0; seed < SEEDS; seed++) {

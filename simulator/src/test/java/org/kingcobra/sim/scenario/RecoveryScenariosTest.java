@@ -52,9 +52,7 @@ class RecoveryScenariosTest {
         long decisions = 0;
         for (int seed = 0; seed < 4 * SEEDS; seed++) {
             int liar = seed % 2; // donors are asked in turn: one that comes first is asked
-            Stage stage = Stage.of(seed, 4)
-                    .lies(liar, Behaviour.LIES_IN_STATE_TRANSFER)
-                    .cutOff(3, 2_000, 2_000_000);
+            Stage stage = Stage.of(seed, 4).lies(liar, Behaviour.FALSE_STATE).cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
             hasGivenAManifest |= stage.lies().isSuspected(3, liar, "a manifest that is not the one of checkpoint");
@@ -72,11 +70,11 @@ class RecoveryScenariosTest {
         long lies = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 4)
-                    .lies(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.LIES_IN_STATE_TRANSFER)
+                    .lies(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
-            lies += stage.lies(Behaviour.LIES_IN_STATE_TRANSFER);
+            lies += stage.lies(Behaviour.FALSE_STATE);
             assertTrue(stage.lies(Behaviour.STALE) > 0, "nobody has lied of where it stands");
         }
         assertTrue(lies > 0, "nobody has lied of its checkpoint");
@@ -175,10 +173,8 @@ class RecoveryScenariosTest {
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
         for (int seed = 0; seed < 2 * SEEDS; seed++) {
-            Stage stage = Stage.of(seed, 4)
-                    .rough()
-                    .lies(2, Behaviour.LIES_IN_STATE_TRANSFER)
-                    .cutOff(3, 2_000, 2_000_000);
+            Stage stage =
+                    Stage.of(seed, 4).rough().lies(2, Behaviour.FALSE_STATE).cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
             misplaced += stage.lies()

@@ -68,12 +68,12 @@ class RestartScenariosTest {
         long lies = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             // of seven: one that lies, and one that has forgotten
-            Stage stage = Stage.of(seed, 7).lies(seed, Behaviour.LIES_IN_STATE_TRANSFER);
+            Stage stage = Stage.of(seed, 7).lies(seed, Behaviour.FALSE_STATE);
             stage.crash(6, 30_000)
                     .restart(6, 60_000, DiskOutcome.LOST_DIRECTORY)
                     .survives();
             assertTrue(stage.isSeatedAnew(6), () -> "still without a seat: " + stage);
-            lies += stage.lies(Behaviour.LIES_IN_STATE_TRANSFER);
+            lies += stage.lies(Behaviour.FALSE_STATE);
         }
         assertTrue(lies > 0, "no liar was asked for a state");
     }
