@@ -9,7 +9,7 @@ public final class ProgressPrinter {
     /** Set by the launcher where standard error is a terminal. */
     private static final String WATCHED = "kingcobra.terminal";
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final PrintWriter err;
     private final boolean watched;
@@ -31,7 +31,7 @@ public final class ProgressPrinter {
 
     public void at(String what) {
         long now = clockNanos.getAsLong();
-        if (watched && now - startNanos >= PATIENCE_NANOS && now - lastNanos >= PATIENCE_NANOS / 4) {
+        if (watched && now - startNanos >= QUIET_NANOS && now - lastNanos >= QUIET_NANOS / 4) {
             lastNanos = now;
             err.println(what);
         }

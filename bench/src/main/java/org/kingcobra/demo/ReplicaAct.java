@@ -15,7 +15,7 @@ import org.kingcobra.request.MarketClient;
 /** Whoever holds signed answers of a replica that f+1 others contradict reports it, with the answers. */
 final class ReplicaAct {
     /** Ordered commands after which every liar has answered the reporter. */
-    private static final int PATIENCE = 500;
+    private static final int TIMEOUT = 500;
 
     /** Party to no other case. */
     private static final String REPORTER = Cast.MINT;
@@ -24,7 +24,7 @@ final class ReplicaAct {
 
     static void play(Scene scene) {
         Set<Integer> reported = new TreeSet<>();
-        for (int i = 0; i < PATIENCE && reported.isEmpty(); i++) {
+        for (int i = 0; i < TIMEOUT && reported.isEmpty(); i++) {
             scene.advance(1);
             for (ReplicaFault fault : scene.client(REPORTER).faults()) {
                 if (fault.isProof() && reported.add(fault.replica())) {

@@ -63,7 +63,7 @@ class DrawnSchedulesTest {
     void theGeneratorReachesWhatItHasTo() {
         Marks reached = new Marks();
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
-        Set<Behaviour> lies = EnumSet.noneOf(Behaviour.class);
+        Set<Behaviour> behaviours = EnumSet.noneOf(Behaviour.class);
         List<Integer> faults = new ArrayList<>();
         int byzantine = 0;
         int pipelined = 0;
@@ -72,14 +72,14 @@ class DrawnSchedulesTest {
             SimReport report = Simulation.run(scenario);
             report.marks().counts().keySet().forEach(reached::reach);
             kinds.addAll(report.faults().keySet());
-            lies.addAll(report.lies().keySet());
+            behaviours.addAll(report.behaviours().keySet());
             faults.add((int)
                     report.faults().values().stream().mapToLong(Long::longValue).sum());
             byzantine += hasByzantineSeat(scenario.plan()) ? 1 : 0;
             pipelined += scenario.settings().window() > 1 ? 1 : 0;
         }
         assertEquals(EnumSet.allOf(FaultKind.class), kinds);
-        assertEquals(EnumSet.allOf(Behaviour.class), lies);
+        assertEquals(EnumSet.allOf(Behaviour.class), behaviours);
         for (Mark mark : Mark.values()) {
             assertTrue(reached.count(mark) > 0, () -> "never reached: " + mark);
         }
@@ -148,7 +148,7 @@ class DrawnSchedulesTest {
         assertEquals("I9", beyond.violations().get(0).invariant(), "three of four are gone");
     }
 
-    /** The test of the test: one liar too many, and what the others never do with one less is seen within a few schedules. */
+    /** The test of the test: one faulty replica too many, and what the others never do with one less is seen within a few schedules. */
     @ParameterizedTest
     @ValueSource(ints = {4, 7})
     void colludersDivideTheOthersOnlyWhereTheyAreMoreThanF(int replicas) {

@@ -15,18 +15,18 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.byzantine.ByzantineReplica;
+import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
 import org.kingcobra.sim.byzantine.FalseAnswer;
-import org.kingcobra.sim.byzantine.Liar;
-import org.kingcobra.sim.byzantine.Place;
 import org.kingcobra.sim.byzantine.Plot;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimNetwork;
 
-/** Puts liars into the seats of a group. */
+/** Puts faulty replicas into the seats of a group. */
 final class ByzantineSeats {
     private final SimGroup group;
-    private final TreeMap<Integer, Liar> liars = new TreeMap<>();
+    private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
     private final TreeMap<Behaviour, Long> told = new TreeMap<>();
     private final Plot plot;
 
@@ -35,44 +35,44 @@ final class ByzantineSeats {
         this.plot = new Plot(group.random("plot"));
     }
 
-    /** How many lies of each kind were told. */
+    /** How often each behaviour took effect. */
     SortedMap<Behaviour, Long> told() {
         return told;
     }
 
     /** The seat behaves like this between two moments; several behaviours compose. */
-    void lie(int seat, Behaviour behaviour, long fromMicros, long toMicros) {
-        Liar liar = liars.computeIfAbsent(seat, this::seated);
-        group.after(fromMicros - group.nowMicros(), () -> liar.begin(behaviour));
-        group.after(toMicros - group.nowMicros(), () -> liar.end(behaviour));
+    void misbehave(int seat, Behaviour behaviour, long fromMicros, long toMicros) {
+        ByzantineReplica faulty = byzantine.computeIfAbsent(seat, this::seated);
+        group.after(fromMicros - group.nowMicros(), () -> faulty.begin(behaviour));
+        group.after(toMicros - group.nowMicros(), () -> faulty.end(behaviour));
     }
 
-    private Liar seated(int seat) {
-        Liar liar = new Liar(new SeatInGroup(seat));
-        group.network().tap(seat, new Mouth(seat, liar));
-        return liar;
+    private ByzantineReplica seated(int seat) {
+        ByzantineReplica faulty = new ByzantineReplica(new SeatInGroup(seat));
+        group.network().tap(seat, new Mouth(seat, faulty));
+        return faulty;
     }
 
-    /** What leaves the node goes through the liar. */
+    /** What leaves the node goes through the faulty replica. */
     private final class Mouth implements SimNetwork.Tap<SimMessage> {
         private final int seat;
-        private final Liar liar;
+        private final ByzantineReplica faulty;
         private final TreeMap<Integer, SimMessage.Read> asked = new TreeMap<>();
 
-        Mouth(int seat, Liar liar) {
+        Mouth(int seat, ByzantineReplica faulty) {
             this.seat = seat;
-            this.liar = liar;
+            this.faulty = faulty;
         }
 
         @Override
         public void receive(int from, SimMessage message) {
             boolean isForAll = true;
             if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
-                isForAll = liar.heard(from, ordering.message());
+                isForAll = faulty.heard(from, ordering.message());
             } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
-                liar.heard(from, transfer.message());
+                faulty.heard(from, transfer.message());
             } else if (message instanceof SimMessage.Request request) {
-                liar.requested(from, request.bytes());
+                faulty.requested(from, request.bytes());
             } else if (message instanceof SimMessage.Read read) {
                 asked.put(from, read);
             }
@@ -84,23 +84,23 @@ final class ByzantineSeats {
         @Override
         public void send(int to, SimMessage message) {
             if (message instanceof SimMessage.Ordering ordering) {
-                liar.send(to, ordering.message());
+                faulty.send(to, ordering.message());
             } else if (message instanceof SimMessage.Answer answer) {
-                liar.answer(to, answer.reply());
+                faulty.answer(to, answer.reply());
             } else if (message instanceof SimMessage.Transfer transfer) {
-                liar.send(to, transfer.message());
+                faulty.send(to, transfer.message());
             } else if (message instanceof SimMessage.ReadAnswer answer && asked.containsKey(to)) {
                 ByteString query = asked.get(to).operation().payload();
-                liar.answerRead(query, answer.answer())
-                        .ifPresent(lie ->
-                                group.network().transmit(seat, to, new SimMessage.ReadAnswer(answer.number(), lie)));
+                faulty.answerRead(query, answer.answer())
+                        .ifPresent(falsified -> group.network()
+                                .transmit(seat, to, new SimMessage.ReadAnswer(answer.number(), falsified)));
             } else {
                 group.network().transmit(seat, to, message);
             }
         }
     }
 
-    /** What a liar has at hand. */
+    /** What a faulty replica has at hand. */
     private final class SeatInGroup implements Place {
         private final int seat;
         private final RandomStream random;
@@ -200,7 +200,7 @@ final class ByzantineSeats {
         }
 
         @Override
-        public void lied(Behaviour behaviour) {
+        public void misbehaved(Behaviour behaviour) {
             told.merge(behaviour, 1L, Math::addExact);
         }
 

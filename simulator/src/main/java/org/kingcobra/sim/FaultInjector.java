@@ -32,7 +32,7 @@ final class FaultInjector {
 
     private final SimGroup group;
     private final boolean beyondBudget;
-    private final ByzantineSeats liars;
+    private final ByzantineSeats byzantine;
     private final List<Fault.Partition> partitions = new ArrayList<>();
     private final List<Fault.OneWay> oneWays = new ArrayList<>();
     private final List<LinkPolicy> policies = new ArrayList<>();
@@ -46,7 +46,7 @@ final class FaultInjector {
     FaultInjector(SimGroup group, boolean beyondBudget) {
         this.group = group;
         this.beyondBudget = beyondBudget;
-        this.liars = new ByzantineSeats(group);
+        this.byzantine = new ByzantineSeats(group);
     }
 
     /** To be called before the group starts. */
@@ -64,7 +64,7 @@ final class FaultInjector {
         }
     }
 
-    /** All faults end, but what Byzantine seats say; whoever has crashed starts again. */
+    /** All faults end, but what Byzantine seats say; a replica that has crashed starts again. */
     void heal() {
         healed = true;
         group.tell(watcher -> watcher.healed(group.nowMicros()));
@@ -90,9 +90,9 @@ final class FaultInjector {
         return counts;
     }
 
-    /** How many lies of Byzantine seats were told. */
-    SortedMap<Behaviour, Long> lies() {
-        return liars.told();
+    /** How often each Byzantine behaviour took effect. */
+    SortedMap<Behaviour, Long> behaviours() {
+        return byzantine.told();
     }
 
     private boolean reaches(int from, int to) {
@@ -183,12 +183,12 @@ final class FaultInjector {
         @Override
         public Boolean crash(Fault.Crash fault) {
             if (isSeat(fault.seat())) {
-                at(fault, () -> lieInWait(fault));
+                at(fault, () -> ambush(fault));
             }
             return true;
         }
 
-        private boolean lieInWait(Fault.Crash fault) {
+        private boolean ambush(Fault.Crash fault) {
             if (fault.when() == Occasion.AT_ONCE) {
                 return FaultInjector.this.crash(fault.seat(), fault.when());
             }
@@ -319,7 +319,7 @@ final class FaultInjector {
             if (isSeat(fault.seat()) && mayBecomeFaulty(fault.seat())) {
                 group.setFaulty(fault.seat());
                 at(fault, () -> true);
-                liars.lie(
+                byzantine.misbehave(
                         fault.seat(),
                         fault.behaviour(),
                         fault.during().fromMicros(),

@@ -7,31 +7,31 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import org.kingcobra.bft.model.Digest;
 
-/** Which seats count against f: those that lie, for ever, and those that have forgotten votes, until another life has the seat. */
+/** Which seats count against f: those that misbehave, for ever, and those that have forgotten votes, until another incarnation has the seat. */
 final class FaultySeats {
-    private final BitSet lying = new BitSet();
+    private final BitSet byzantine = new BitSet();
     /**
-     * The lives that have forgotten something, whether or not they have noticed: a life that a crash takes back leaves the seat to the
+     * The incarnations that have forgotten something, whether or not they have noticed: an incarnation that a crash takes back leaves the seat to the
      * one before.
      */
-    private final SetMultimap<Integer, Digest> forgetful = HashMultimap.create(); // never iterated
+    private final SetMultimap<Integer, Digest> amnesiac = HashMultimap.create(); // never iterated
 
     /** Of these, those that cannot know. */
     private final BitSet deceived = new BitSet();
 
     private final IntFunction<Optional<Digest>> seatedForGood;
 
-    /** @param seatedForGood the life that has a seat for good */
+    /** @param seatedForGood the incarnation that has a seat for good */
     FaultySeats(IntFunction<Optional<Digest>> seatedForGood) {
         this.seatedForGood = seatedForGood;
     }
 
-    void lies(int seat) {
-        lying.set(seat);
+    void setByzantine(int seat) {
+        byzantine.set(seat);
     }
 
-    void forgets(int seat, Digest life) {
-        forgetful.put(seat, life);
+    void forgets(int seat, Digest incarnation) {
+        amnesiac.put(seat, incarnation);
     }
 
     /** Its disk has kept less than it says; told after {@link #forgets}. */
@@ -39,30 +39,30 @@ final class FaultySeats {
         deceived.set(seat);
     }
 
-    /** Whether it keeps its promises as far as it can know of them: it neither lies nor was deceived by its disk. */
+    /** Whether it keeps its promises as far as it can know of them: it neither misbehaves nor was deceived by its disk. */
     boolean isAccountable(int seat) {
-        return !lying.get(seat) && !(deceived.get(seat) && isForgetful(seat));
+        return !byzantine.get(seat) && !(deceived.get(seat) && isAmnesiac(seat));
     }
 
     /** Whether it will never be judged, whatever happens. */
-    boolean isLying(int seat) {
-        return lying.get(seat);
+    boolean isByzantine(int seat) {
+        return byzantine.get(seat);
     }
 
     boolean contains(int seat) {
-        return lying.get(seat) || isForgetful(seat);
+        return byzantine.get(seat) || isAmnesiac(seat);
     }
 
-    private boolean isForgetful(int seat) {
-        if (!forgetful.containsKey(seat)) {
+    private boolean isAmnesiac(int seat) {
+        if (!amnesiac.containsKey(seat)) {
             return false;
         }
         Optional<Digest> seated = seatedForGood.apply(seat);
-        if (seated.isEmpty() || forgetful.containsEntry(seat, seated.get())) {
+        if (seated.isEmpty() || amnesiac.containsEntry(seat, seated.get())) {
             return true;
         }
-        forgetful.removeAll(seat);
-        deceived.clear(seat); // what the next life forgets it may know of
+        amnesiac.removeAll(seat);
+        deceived.clear(seat); // what the next incarnation forgets it may know of
         return false;
     }
 

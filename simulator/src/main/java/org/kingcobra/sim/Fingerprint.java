@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Digest;
 
 /**
  * Eight bytes that tell a message from others: of which type it is and what it says, the same on every Java machine. No protection
- * against whoever wants two messages to look alike; cheap enough for each message that passes.
+ * against an attacker who wants two messages to look alike; cheap enough for each message that passes.
  */
 final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;

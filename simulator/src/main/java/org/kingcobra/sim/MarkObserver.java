@@ -43,7 +43,7 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
+    public void began(long atMicros, int seat, Incarnation incarnation) {
         silent.add(seat);
     }
 
@@ -58,7 +58,7 @@ final class MarkObserver implements Observer {
         }
     }
 
-    /** Before it can have lost patience, or have heard others. */
+    /** Before it can have timed out, or have heard others. */
     private void stopped(Vote first) {
         Slot slot = first.slot();
         int left = group.parties().membership().numbered(slot.membership()).leader(slot.regency() - 1);
@@ -116,7 +116,7 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage holdings) {
+    public void held(long atMicros, int seat, ResourceUsage usage) {
         if (!group.replica(seat).hears()) {
             stuck.add(seat);
         } else if (stuck.remove(seat) && !group.isByzantine(seat)) {

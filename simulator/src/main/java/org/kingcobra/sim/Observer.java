@@ -26,7 +26,7 @@ public interface Observer {
     default void arrived(int seat, ByteString envelope) {}
 
     /** A replica starts with what its disk holds. */
-    default void began(long atMicros, int seat, Incarnation life) {}
+    default void began(long atMicros, int seat, Incarnation incarnation) {}
 
     /** A replica, which may be Byzantine, executed the next batch. */
     default void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {}
@@ -75,11 +75,11 @@ public interface Observer {
     /** A replica takes another for faulty, by its own word alone. */
     default void suspected(long atMicros, int seat, int suspect, String why) {}
 
-    /** A replica learns that a quorum has come to another state. */
+    /** A replica learns that it has diverged from a quorum. */
     default void diverged(long atMicros, int seat, long sequence) {}
 
     /** What a replica keeps in memory, now and then. */
-    default void held(long atMicros, int seat, ResourceUsage holdings) {}
+    default void held(long atMicros, int seat, ResourceUsage usage) {}
 
     /** A planned crash comes, as the replica is doing what it was to come at. */
     default void struck(long atMicros, int seat, Occasion when) {}

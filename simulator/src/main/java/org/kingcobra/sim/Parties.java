@@ -127,7 +127,7 @@ final class Parties {
                 .isPresent();
     }
 
-    /** An envelope under the key of a replica: what correct ones ask for are commands of the host, and liars ask for anything. */
+    /** An envelope under the key of a replica: what correct ones ask for are commands of the host, and faulty replicas ask for anything. */
     Optional<Envelope> signedByReplica(ByteString bytes) {
         return envelopes
                 .check(bytes)

@@ -5,7 +5,7 @@ import java.util.List;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 
-/** Signs what a simulated replica answers, and sends it to whoever has asked or hears the events of a topic. */
+/** Signs what a simulated replica answers, and sends it to each client that has asked or hears the events of a topic. */
 final class ReplyRoute {
     private final SimGroup group;
     private final int seat;
@@ -37,7 +37,7 @@ final class ReplyRoute {
         return client >= 0 ? List.of(client) : List.of();
     }
 
-    /** What was answered before, to whoever asks again. */
+    /** What was answered before, to a client that asks again. */
     void recall(int client, ByteString leaf) {
         group.reply(
                 seat,

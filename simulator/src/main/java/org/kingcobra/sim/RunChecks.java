@@ -86,8 +86,8 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
-        checks.began(atMicros, seat, life);
+    public void began(long atMicros, int seat, Incarnation incarnation) {
+        checks.began(atMicros, seat, incarnation);
     }
 
     @Override
@@ -179,8 +179,8 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage holdings) {
-        checks.held(atMicros, seat, holdings);
+    public void held(long atMicros, int seat, ResourceUsage usage) {
+        checks.held(atMicros, seat, usage);
     }
 
     @Override

@@ -48,7 +48,7 @@ final class SimEvents {
             Leaf told = Leaf.parseFrom(leaf);
             return told.hasEvent() ? Optional.of(told.getEvent()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
-            return Optional.empty(); // a lie, or damaged on the way
+            return Optional.empty(); // falsified, or damaged on the way
         }
     }
 }

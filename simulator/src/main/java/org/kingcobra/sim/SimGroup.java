@@ -35,7 +35,7 @@ final class SimGroup {
         }
     }
 
-    /** May do something to whoever has just sent a message. */
+    /** May do something to a node that has just sent a message. */
     interface SendListener {
         void sent(int from, SimMessage message);
     }
@@ -123,7 +123,7 @@ final class SimGroup {
         clocks.get(seat).run(() -> guard(seat, replicas.get(seat), action));
     }
 
-    /** Lets what sits in a seat do something; an own bug stops it, whoever called. */
+    /** Lets what sits in a seat do something; an own bug stops it, whatever the caller. */
     @SuppressWarnings("IllegalCatch") // whatever a replica's code throws stops that replica, and is to be replayed
     void guard(int seat, SimReplica replica, Runnable action) {
         try {
@@ -236,7 +236,7 @@ final class SimGroup {
 
     /** From now on the seat counts against f: nothing is asked of it any more. */
     void setFaulty(int seat) {
-        faulty.lies(seat);
+        faulty.setByzantine(seat);
     }
 
     boolean isFaulty(int seat) {
@@ -253,7 +253,7 @@ final class SimGroup {
             disks.get(seat).halt();
             clocks.get(seat).forget();
             if (shape.deployment().forgets()) {
-                faulty.forgets(seat, replicas.get(seat).latestLife());
+                faulty.forgets(seat, replicas.get(seat).latestIncarnation());
             }
             log.crashed(seat);
         }
@@ -270,7 +270,7 @@ final class SimGroup {
         log.restarts(seat, found);
         DiskOutcomes.leave(disks.get(seat), found);
         if (found.forgetsVotes()) {
-            faulty.forgets(seat, replicas.get(seat).latestLife());
+            faulty.forgets(seat, replicas.get(seat).latestIncarnation());
         }
         if (found.deceives()) {
             faulty.isDeceived(seat);
@@ -281,7 +281,7 @@ final class SimGroup {
 
     /** Whether the seat will never be judged, whatever happens. */
     boolean isByzantine(int seat) {
-        return faulty.isLying(seat);
+        return faulty.isByzantine(seat);
     }
 
     boolean isAccountable(int seat) {
@@ -383,7 +383,7 @@ final class SimGroup {
     }
 
     void executed(int seat, DecidedBatch batch, Execution execution) {
-        if (!faulty.isLying(seat)) {
+        if (!faulty.isByzantine(seat)) {
             highestExecuted = Math.max(highestExecuted, batch.sequence());
         }
         log.executed(seat, batch, execution);

@@ -38,7 +38,7 @@ final class SimReplica {
     /** Small, so that every state has several chunks. */
     private static final TransferSettings TRANSFER = new TransferSettings(256, 100_000, 4);
 
-    /** Where its messages to replicas go: to the network, or to whoever speaks in its place. */
+    /** Where its messages to replicas go: to the network, or to a twin that speaks in its place. */
     @FunctionalInterface
     interface Outbox {
         void send(int to, SimMessage message);
@@ -55,8 +55,8 @@ final class SimReplica {
     private final HeldReads reads = new HeldReads();
     private final ClockTeller teller;
     private final ReplyRoute replies;
-    private Digest latestLife = Digest.ZERO;
-    private long lives;
+    private Digest latestIncarnation = Digest.ZERO;
+    private long runs;
     private final Inbox inbox;
     private long wakeAtMicros = Long.MAX_VALUE;
 
@@ -101,7 +101,7 @@ final class SimReplica {
     void crash() {
         node = Optional.empty();
         reads.clear();
-        lives++;
+        runs++;
     }
 
     /** Starts with what its disk holds; not at all where that has no room for the first record. */
@@ -110,16 +110,16 @@ final class SimReplica {
         Digest nonce = Digest.hasher().add(seat).add(group.chance(seat)).digest();
         Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
         if (start.isPresent()) {
-            lives++;
-            latestLife = start.get().life().nonce();
+            runs++;
+            latestIncarnation = start.get().life().nonce();
             wakeAtMicros = Long.MAX_VALUE;
             group.tell(watcher ->
                     watcher.began(group.nowMicros(), seat, start.get().life()));
-            node = Optional.of(new ReplicaNode(parts, new World(lives), start.get()));
+            node = Optional.of(new ReplicaNode(parts, new World(runs), start.get()));
             node().start(clock.nowMicros());
             inbox.forget();
             settle();
-            tellClockLater(lives);
+            tellClockLater(runs);
             IntStream.range(0, group.seats())
                     .forEach(other -> group.replica(other).linked(seat));
         }
@@ -146,14 +146,14 @@ final class SimReplica {
                 .isPresent();
     }
 
-    /** The life that has a seat and is certain to find that on its disk: a seat that a crash takes back is none yet. */
+    /** The incarnation that has a seat and is certain to find that on its disk: a seat that a crash takes back is none yet. */
     Optional<Digest> seatedForGood() {
-        return node.filter(ReplicaNode::isSeatedForGood).map(running -> latestLife);
+        return node.filter(ReplicaNode::isSeatedForGood).map(running -> latestIncarnation);
     }
 
-    /** The life that it began last, whether or not it has crashed since. */
-    Digest latestLife() {
-        return latestLife;
+    /** The incarnation that it began last, whether or not it has crashed since. */
+    Digest latestIncarnation() {
+        return latestIncarnation;
     }
 
     /** Its state, unless it has crashed. */
@@ -219,16 +219,16 @@ final class SimReplica {
 
     /** Tells the replica that nothing more waits for it; sometimes only after more has come. */
     private void settle() {
-        long life = lives;
-        if (inbox.isEmpty(() -> guarded(() -> settle(life)))) {
-            settle(life);
+        long run = runs;
+        if (inbox.isEmpty(() -> guarded(() -> settle(run)))) {
+            settle(run);
         } else {
             wakeLater();
         }
     }
 
-    private void settle(long life) {
-        if (life == lives) {
+    private void settle(long run) {
+        if (run == runs) {
             node.ifPresent(running -> running.settle(clock.nowMicros()));
             wakeLater();
         }
@@ -244,8 +244,8 @@ final class SimReplica {
         long wanted = Math.max(node().nextWakeMicros(), clock.nowMicros() + 1);
         if (wanted < wakeAtMicros || wakeAtMicros <= clock.nowMicros()) {
             wakeAtMicros = wanted;
-            long life = lives;
-            clock.after(wanted - clock.nowMicros(), () -> guarded(() -> wake(wanted, life)));
+            long run = runs;
+            clock.after(wanted - clock.nowMicros(), () -> guarded(() -> wake(wanted, run)));
         }
     }
 
@@ -260,8 +260,8 @@ final class SimReplica {
         group.guard(seat, this, action);
     }
 
-    private void wake(long wanted, long life) {
-        if (wanted == wakeAtMicros && life == lives) {
+    private void wake(long wanted, long run) {
+        if (wanted == wakeAtMicros && run == runs) {
             wakeAtMicros = Long.MAX_VALUE;
             node().tick(clock.nowMicros());
             node.ifPresent(running -> group.tell(watcher -> watcher.held(group.nowMicros(), seat, running.holdings())));
@@ -269,44 +269,44 @@ final class SimReplica {
         }
     }
 
-    private void tellClockLater(long life) {
+    private void tellClockLater(long run) {
         if (teller.isOn()) {
-            clock.after(teller.periodMicros(), () -> guarded(() -> tellClock(life)));
+            clock.after(teller.periodMicros(), () -> guarded(() -> tellClock(run)));
         }
     }
 
-    private void tellClock(long life) {
-        if (life == lives && node.isPresent()) {
+    private void tellClock(long run) {
+        if (run == runs && node.isPresent()) {
             teller.tick(node());
             settle();
-            tellClockLater(life);
+            tellClockLater(run);
         }
     }
 
-    private void synced(long position, long life) {
-        if (life == lives && node.isPresent()) {
+    private void synced(long position, long run) {
+        if (run == runs && node.isPresent()) {
             node().synced(position, clock.nowMicros());
             settle();
         }
     }
 
     private final class World implements ReplicaIo {
-        private final long life;
+        private final long run;
         private Optional<SimMessage.Ordering> latest = Optional.empty();
 
-        World(long life) {
-            this.life = life;
+        World(long run) {
+            this.run = run;
         }
 
         /** It may crash in the middle of what it does. */
         private boolean isAlive() {
-            return life == lives;
+            return run == runs;
         }
 
         @Override
         public void sync(long position) {
             if (isAlive()) {
-                disk.sync(() -> clock.run(() -> guarded(() -> synced(position, life))));
+                disk.sync(() -> clock.run(() -> guarded(() -> synced(position, run))));
             }
         }
 

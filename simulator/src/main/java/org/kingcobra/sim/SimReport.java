@@ -16,7 +16,7 @@ import org.kingcobra.sim.fault.FaultKind;
  * @param violations the earliest first
  * @param trace equal for equal scenarios, on every machine
  * @param faults how many of each kind have begun
- * @param lies how many of each kind were told
+ * @param behaviours how often each took effect
  */
 public record SimReport(
         Scenario scenario,
@@ -24,20 +24,20 @@ public record SimReport(
         Digest trace,
         Marks marks,
         SortedMap<FaultKind, Long> faults,
-        SortedMap<Behaviour, Long> lies,
+        SortedMap<Behaviour, Long> behaviours,
         long virtualMicros,
         long events) {
     public SimReport {
         violations = ImmutableList.sortedCopyOf(Comparator.comparingLong(Violation::atMicros), violations);
         faults = ImmutableSortedMap.copyOfSorted(faults);
-        lies = ImmutableSortedMap.copyOfSorted(lies);
+        behaviours = ImmutableSortedMap.copyOfSorted(behaviours);
     }
 
     /** The same, with one violation more. */
     public SimReport with(Violation found) {
         List<Violation> all =
                 ImmutableList.<Violation>builder().addAll(violations).add(found).build();
-        return new SimReport(scenario, all, trace, marks, faults, lies, virtualMicros, events);
+        return new SimReport(scenario, all, trace, marks, faults, behaviours, virtualMicros, events);
     }
 
     public boolean isClean() {

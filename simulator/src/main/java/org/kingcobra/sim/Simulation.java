@@ -16,11 +16,11 @@ import org.kingcobra.sim.workload.Workloads;
 
 /**
  * Runs scenarios: a safety phase, in which faults happen as planned, then all faults end, and every correct client must get its
- * answers, and all correct replicas come to the same, within a bound of virtual time. Pure: equal scenarios give equal reports.
+ * answers, and all correct replicas converge, within a bound of virtual time. Pure: equal scenarios give equal reports.
  */
 public final class Simulation {
-    /** To what patience doubles at most, in leader timeouts (docs/PROTOCOL.md, section 8). */
-    private static final int PATIENCE_TIMEOUTS_MAX = 64;
+    /** To what the timeout doubles at most, in leader timeouts (docs/PROTOCOL.md, section 8). */
+    private static final int TIMEOUT_FACTOR_MAX = 64;
 
     private static final long CONVERGED_EVERY_MICROS = 20_000;
 
@@ -131,14 +131,14 @@ public final class Simulation {
     }
 
     /**
-     * D: until then, after faults have ended, every operation ends, Byzantine seats or not (I9). Where patience has doubled as far as
-     * it does, f Byzantine leaders in a row use it up, each once; before them whoever has just been installed may, and behind them a
+     * D: until then, after faults have ended, every operation ends, Byzantine seats or not (I9). Where the timeout has doubled as far as
+     * it does, f Byzantine leaders in a row use it up, each once; before them a replica that has just been installed may, and behind them a
      * correct one has as long.
      */
     private static long deadlineMicros(Scenario scenario) {
-        long patiences = new GroupSize(scenario.replicas()).f() + 3L;
+        long timeouts = new GroupSize(scenario.replicas()).f() + 3L;
         return scenario.healAtMicros()
-                + patiences * PATIENCE_TIMEOUTS_MAX * scenario.settings().leaderTimeoutMicros();
+                + timeouts * TIMEOUT_FACTOR_MAX * scenario.settings().leaderTimeoutMicros();
     }
 
     private static void converge(SimGroup group, long deadline) {
@@ -157,7 +157,7 @@ public final class Simulation {
             standing.add("replica " + seat + (replica.takesPart() ? "" : " takes no part,") + " has executed "
                     + replica.executed() + ", head " + replica.chainHead().abbreviated());
         }
-        return "all are answered, and replicas have not come to the same: " + String.join("; ", standing);
+        return "all are answered, and replicas have not converged: " + String.join("; ", standing);
     }
 
     /** Whether all correct replicas take part and have executed the same, and all that any of them ever has. */
@@ -196,7 +196,7 @@ public final class Simulation {
                 group.traceHash(),
                 marks,
                 injector.counts(),
-                injector.lies(),
+                injector.behaviours(),
                 group.nowMicros(),
                 group.events());
     }

@@ -6,7 +6,7 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.sim.kernel.SimNetwork;
 
-/** Crashes a leader, or whoever is about to lead, at one step of the protocol, when so many peers were told of it. */
+/** Crashes a leader, or a replica that is about to lead, at one step of the protocol, when so many peers were told of it. */
 public final class Ambush implements Observer {
     /** What it does. */
     public enum Step {

@@ -18,15 +18,15 @@ class FaultySeatsTest {
     private final FaultySeats faulty = new FaultySeats(seat -> Optional.ofNullable(seated.get(seat)));
 
     @Test
-    void whoeverLiesIsNeverMended() {
-        faulty.lies(1);
+    void aByzantineSeatStaysFaulty() {
+        faulty.setByzantine(1);
         seated.put(1, SECOND);
-        assertTrue(faulty.contains(1) && faulty.isLying(1));
+        assertTrue(faulty.contains(1) && faulty.isByzantine(1));
         assertEquals(1, faulty.count(4));
     }
 
     @Test
-    void whoeverForgotCountsUntilAnotherLifeIsSeated() {
+    void anAmnesiacCountsUntilAnotherIncarnationIsSeated() {
         faulty.forgets(1, FIRST);
         assertTrue(faulty.contains(1));
         seated.put(1, FIRST); // it has not noticed
@@ -38,18 +38,18 @@ class FaultySeatsTest {
     }
 
     @Test
-    void aLaterLifeThatForgetsIsNoBetterThanTheFirst() {
+    void aLaterIncarnationThatForgetsIsNoBetterThanTheFirst() {
         seated.put(1, SECOND);
         faulty.forgets(1, SECOND);
         assertTrue(faulty.contains(1));
-        assertFalse(faulty.isLying(1));
+        assertFalse(faulty.isByzantine(1));
         seated.put(1, THIRD);
         assertEquals(0, faulty.count(4));
     }
 
     /** The second has noticed that the first forgot, and was not on its disk yet when it crashed: the first is there again. */
     @Test
-    void aLifeThatForgotIsNoBetterOnceTheNextOneIsForgotten() {
+    void anIncarnationThatForgotIsNoBetterOnceTheNextOneIsForgotten() {
         faulty.forgets(1, FIRST);
         faulty.isDeceived(1);
         faulty.forgets(1, SECOND);

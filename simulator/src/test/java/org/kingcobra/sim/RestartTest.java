@@ -85,18 +85,18 @@ class RestartTest {
         }
     }
 
-    /** A membership holds one life of each seat, and a life that it does not hold signs nothing: a seat's slot is a life's. */
-    private static void run(Scenario scenario, Set<Integer> liars) {
+    /** A membership holds one incarnation of each seat, and an incarnation that it does not hold signs nothing: a seat's slot is an incarnation's. */
+    private static void run(Scenario scenario, Set<Integer> byzantine) {
         SaidVotes votes = new SaidVotes();
         SimReport report = Simulation.run(scenario, Workloads.named("counter"), votes);
-        assertEquals(List.of(), votes.contradictions(seat -> !liars.contains(seat)), scenario::toString);
+        assertEquals(List.of(), votes.contradictions(seat -> !byzantine.contains(seat)), scenario::toString);
         assertEquals(List.of(), report.violations(), scenario::toString);
         assertTrue(votes.membership((REPLICAS - 1) / 2) >= 0, "nobody has voted: " + scenario);
     }
 
     @ParameterizedTest
     @EnumSource
-    void noLifeVotesTwiceWhateverIsLeftOfItsDisk(DiskOutcome outcome) {
+    void noIncarnationVotesTwiceWhateverIsLeftOfItsDisk(DiskOutcome outcome) {
         for (long seed = 0; seed < SEEDS; seed++) {
             Scenario scenario = Trial.of(seed, List.of(outcome, DiskOutcome.SYNCED_PREFIX))
                     .restarts(8)
@@ -107,18 +107,18 @@ class RestartTest {
     }
 
     @Test
-    void noLifeVotesTwiceWhereAByzantineLeaderWantsItTo() {
+    void noIncarnationVotesTwiceWhereAByzantineLeaderWantsItTo() {
         for (long seed = 0; seed < SEEDS; seed++) {
             Trial trial = Trial.of(seed, HARMLESS);
-            int liar = (int) (seed % REPLICAS);
-            trial.faults().add(new Fault.Byzantine(liar, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
-            run(trial.restarts(8).restartsOfAll(1).scenario(seed), Set.of(liar));
+            int faulty = (int) (seed % REPLICAS);
+            trial.faults().add(new Fault.Byzantine(faulty, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
+            run(trial.restarts(8).restartsOfAll(1).scenario(seed), Set.of(faulty));
         }
     }
 
     /** Its seat rests on a decision that no disk holds yet: had it counted already, two lost disks would be none too many. */
     @Test
-    void whoWasSeatedInTheMomentBeforeTheLightsWentOutStillCountsAsForgetful() {
+    void whoWasSeatedInTheMomentBeforeTheLightsWentOutStillCountsAsAmnesiac() {
         String replay = "v1:4:51:counter:1.1.8.1048576.256.250000.100000.1000000:4.25.4.50000:3000000:within:"
                 + "links,0-ever,100,1000,10000,10000,0+crash,2,820531,PROPOSES+restart,2,823094,SYNCED_PREFIX"
                 + "+crash,2,2433505+restart,2,2434105,SYNCED_PREFIX+crash,2,2226555+restart,2,2226636,LOST_DIRECTORY"

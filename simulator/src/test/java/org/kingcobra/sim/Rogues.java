@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check.Signed;
 
-/** Whoever sends what no client of the group would, under keys of its own or under none. */
+/** A client that sends what no client of the group would, under keys of its own or under none. */
 public final class Rogues {
     private final SimGroup group;
     private final NumberedOperations requested;

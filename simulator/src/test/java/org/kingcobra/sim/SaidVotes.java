@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 
-/** What replicas have ever said for a slot, over all crashes and lives, whoever has heard it. */
+/** What replicas have ever said for a slot, over all crashes and incarnations, whoever has heard it. */
 final class SaidVotes implements Observer {
     private record Said(int seat, String contradiction) {}
 

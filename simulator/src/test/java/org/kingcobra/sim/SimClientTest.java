@@ -22,7 +22,7 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
-/** Clients in simulation, honest and not, and replicas that lie to them. */
+/** Clients in simulation, honest and not, and replicas that deceive them. */
 class SimClientTest {
     private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
     private static final long HOUR_MICROS = 3_600_000_000L;
@@ -96,7 +96,7 @@ class SimClientTest {
     @Test
     void oneReplicaThatSignsWrongAnswersIsNotBelievedAndNamed() {
         group.setFaulty(3);
-        new ByzantineSeats(group).lie(3, Behaviour.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
+        new ByzantineSeats(group).misbehave(3, Behaviour.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
         runWell();
         assertTrue(blamed.stream().anyMatch(ReplicaFault::isProof));
         assertTrue(blamed.stream().allMatch(fault -> fault.replica() == 3));

@@ -96,7 +96,7 @@ class SimGroupTest {
         SimGroup group = group(1, 4);
         group.observe(new Observer() {
             @Override
-            public void held(long atMicros, int seat, ResourceUsage holdings) {
+            public void held(long atMicros, int seat, ResourceUsage usage) {
                 Invariants.check(seat != 2, "a slip that shows in seat %s only", seat);
             }
         });
@@ -116,7 +116,7 @@ class SimGroupTest {
             SimGroup group = group(1, 4);
             group.observe(new Observer() {
                 @Override
-                public void held(long atMicros, int seat, ResourceUsage holdings) {
+                public void held(long atMicros, int seat, ResourceUsage usage) {
                     if (seat == 2) {
                         throw bug;
                     }

@@ -28,7 +28,7 @@ public final class Stage {
     public static final LinkPolicy ROUGH = new LinkPolicy(100, 2_000, 50_000, 20_000, 1_000);
     public static final long FOREVER_MICROS = 900_000_000L;
     public static final long SETTLING_MICROS = 10_000_000L;
-    /** How long a replica is away that starts again after it crashed at some step: longer than others have patience. */
+    /** How long a replica is away that starts again after it crashed at some step: longer than the leader timeout. */
     private static final long AWAY_MICROS = 300_000;
 
     private static final long STEP_MICROS = 10_000;
@@ -40,7 +40,7 @@ public final class Stage {
     private final NumberedOperations requested;
     private final SaidVotes said = new SaidVotes();
     private final SaidStates states = new SaidStates();
-    private final SaidByLiars lies = new SaidByLiars();
+    private final SentByFaulty behaviours = new SentByFaulty();
     private final Rogues rogues;
     private final TreeSet<Integer> guilty = new TreeSet<>();
     private final TreeSet<Integer> gone = new TreeSet<>();
@@ -65,7 +65,7 @@ public final class Stage {
         group.observe(checks);
         group.observe(said);
         group.observe(states);
-        group.observe(lies);
+        group.observe(behaviours);
         byzantine = new ByzantineSeats(group);
         rogues = new Rogues(group, requested);
     }
@@ -79,16 +79,16 @@ public final class Stage {
         return this;
     }
 
-    public Stage lies(int seat, Behaviour... behaviours) {
+    public Stage behaviours(int seat, Behaviour... behaviours) {
         for (Behaviour behaviour : behaviours) {
-            liesBetween(seat, behaviour, 0, FOREVER_MICROS);
+            misbehavesBetween(seat, behaviour, 0, FOREVER_MICROS);
         }
         return this;
     }
 
-    public Stage liesBetween(int seat, Behaviour behaviour, long fromMicros, long toMicros) {
+    public Stage misbehavesBetween(int seat, Behaviour behaviour, long fromMicros, long toMicros) {
         blame(seat);
-        byzantine.lie(seat, behaviour, fromMicros, toMicros);
+        byzantine.misbehave(seat, behaviour, fromMicros, toMicros);
         return this;
     }
 
@@ -149,7 +149,7 @@ public final class Stage {
         return at(atMicros, () -> group.clock(seat).skew(ratePpm, jumpMicros));
     }
 
-    /** The service's state at one replica, which has never crashed, is another from then on: it counts as faulty, but is no liar. */
+    /** The service's state at one replica, which has never crashed, is another from then on: it counts as faulty, but is no faulty replica. */
     public Stage damage(int seat, long atMicros) {
         return at(atMicros, () -> {
             group.setFaulty(seat);
@@ -236,18 +236,18 @@ public final class Stage {
         return said.wasGivenABatch(seat);
     }
 
-    /** What came of what liars said. */
-    public SaidByLiars lies() {
-        return lies;
+    /** What came of what faulty replicas said. */
+    public SentByFaulty behaviours() {
+        return behaviours;
     }
 
-    /** How many lies of the kind were told. */
-    public long lies(Behaviour behaviour) {
+    /** How often the behaviour took effect. */
+    public long behaviours(Behaviour behaviour) {
         return byzantine.told().getOrDefault(behaviour, 0L);
     }
 
-    /** Demands that lies of all these kinds were told. */
-    public Stage lied(Behaviour... behaviours) {
+    /** Demands that behaviours of all these kinds took effect. */
+    public Stage misbehaved(Behaviour... behaviours) {
         assertTrue(byzantine.told().keySet().containsAll(List.of(behaviours)), () -> "only " + byzantine.told());
         return this;
     }
@@ -358,7 +358,7 @@ public final class Stage {
         assertEquals(1, heads.size(), () -> "correct replicas are not at the same place: " + group);
     }
 
-    /** Whether the seat's replica knows that it is another life, and takes part again. */
+    /** Whether the seat's replica knows that it is another incarnation, and takes part again. */
     public boolean isSeatedAnew(int seat) {
         return group.replica(seat).isSeatedAnew();
     }
@@ -379,7 +379,7 @@ public final class Stage {
     }
 
     public Set<Integer> accused() {
-        return lies.accused();
+        return behaviours.accused();
     }
 
     public Digest traceHash() {

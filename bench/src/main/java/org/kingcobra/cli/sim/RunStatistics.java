@@ -21,7 +21,7 @@ final class RunStatistics {
     private static final double MICROS_PER_HOUR = 3_600_000_000.0;
 
     private final EnumMap<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
-    private final EnumMap<Behaviour, Long> lies = new EnumMap<>(Behaviour.class);
+    private final EnumMap<Behaviour, Long> behaviours = new EnumMap<>(Behaviour.class);
     private final EnumMap<Mark, Long> marks = new EnumMap<>(Mark.class);
     private final TreeMap<Long, Long> faultsBySchedule = new TreeMap<>();
     private final TreeMap<Long, Long> timeoutsToEnd = new TreeMap<>();
@@ -29,7 +29,7 @@ final class RunStatistics {
     private long schedules;
     private long virtualMicros;
     private long events;
-    private long withLiars;
+    private long withByzantine;
     private long pipelined;
 
     synchronized void add(long number, SimReport report) {
@@ -37,7 +37,7 @@ final class RunStatistics {
         virtualMicros += report.virtualMicros();
         events += report.events();
         report.faults().forEach((kind, count) -> faults.merge(kind, count, Math::addExact));
-        report.lies().keySet().forEach(behaviour -> lies.merge(behaviour, 1L, Math::addExact));
+        report.behaviours().keySet().forEach(behaviour -> behaviours.merge(behaviour, 1L, Math::addExact));
         report.marks().counts().keySet().forEach(mark -> marks.merge(mark, 1L, Math::addExact));
         Scenario scenario = report.scenario();
         long happened =
@@ -45,14 +45,14 @@ final class RunStatistics {
         faultsBySchedule.merge(happened, 1L, Math::addExact);
         long healing = report.virtualMicros() - scenario.healAtMicros();
         timeoutsToEnd.merge(healing / scenario.settings().leaderTimeoutMicros(), 1L, Math::addExact);
-        withLiars += liars(scenario) >= new GroupSize(scenario.replicas()).f() ? 1 : 0;
+        withByzantine += byzantine(scenario) >= new GroupSize(scenario.replicas()).f() ? 1 : 0;
         pipelined += scenario.settings().window() > 1 ? 1 : 0;
         if (!report.isClean()) {
             violating.put(number, report);
         }
     }
 
-    private static int liars(Scenario scenario) {
+    private static int byzantine(Scenario scenario) {
         TreeSet<Integer> seats = new TreeSet<>();
         for (Fault fault : scenario.plan().faults()) {
             if (fault instanceof Fault.Byzantine byzantine) {
@@ -104,8 +104,8 @@ final class RunStatistics {
             line(text, "faults " + kind, Long.toString(faults.getOrDefault(kind, 0L)));
         }
         for (Behaviour behaviour : Behaviour.values()) {
-            long told = lies.getOrDefault(behaviour, 0L);
-            line(text, "lied " + behaviour, told + " schedules, " + share(told));
+            long told = behaviours.getOrDefault(behaviour, 0L);
+            line(text, "misbehaved " + behaviour, told + " schedules, " + share(told));
         }
         for (Mark mark : Mark.values()) {
             line(text, "reached " + mark, reached(mark) + " schedules, " + share(reached(mark)));
@@ -115,7 +115,7 @@ final class RunStatistics {
                 "leader timeouts from heal to end",
                 "median " + reachedBy(timeoutsToEnd, 50) + ", 99 % " + reachedBy(timeoutsToEnd, 99) + ", most "
                         + reachedBy(timeoutsToEnd, 100));
-        line(text, "schedules with f Byzantine replicas", share(withLiars));
+        line(text, "schedules with f Byzantine replicas", share(withByzantine));
         line(text, "schedules with a leader change", share(reached(Mark.LEADER_CHANGED)));
         line(text, "schedules with a state transfer", share(reached(Mark.STATE_TRANSFERRED)));
         line(text, "schedules with a restart from disk", share(reached(Mark.RESTARTED_FROM_DISK)));

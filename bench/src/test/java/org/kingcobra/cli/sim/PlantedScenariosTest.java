@@ -22,7 +22,7 @@ class PlantedScenariosTest {
 
     static Stream<Arguments> bugs() {
         return Stream.of(
-                // a liar and a laggard give equal answers, which are old
+                // a faulty replica and a laggard give equal answers, which are old
                 Arguments.of(
                         "read-without-marks",
                         "I7",

@@ -83,7 +83,7 @@ class SimCommandsTest {
         assertEquals(ExitCode.OK, run.status(), run::err);
         String html = Files.readString(page);
         assertTrue(html.startsWith("<!doctype html>") && html.endsWith("</html>\n"), html);
-        assertTrue(html.contains("<th>replica 3</th>") || html.contains("<th class=\"liar\">replica 3</th>"), html);
+        assertTrue(html.contains("<th>replica 3</th>") || html.contains("<th class=\"faulty\">replica 3</th>"), html);
         assertFalse(html.contains("http:") || html.contains("https:") || html.contains("src="), html);
     }
 
@@ -122,7 +122,7 @@ class SimCommandsTest {
     }
 
     @Test
-    void aViolationIsToldByWhatShouldHaveHeldAndUnderHowManyLiars() {
+    void aViolationIsToldByWhatShouldHaveHeldAndUnderHowManyFaultyReplicas() {
         Scenario drawn = Scenario.parse("v1:4:3:append-log:2.8.16.1048576.256.200000.50000.500000:4.25.10.20000:300000:"
                 + "beyond:byz,0,0-ever,SILENT+byz,1,0-ever,SILENT");
         CommandRun run = CommandRun.of("sim", "replay", drawn.toString());

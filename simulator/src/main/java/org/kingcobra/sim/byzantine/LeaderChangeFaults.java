@@ -1,6 +1,361 @@
 package org.kingcobra.sim.byzantine;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.CertificateCodec;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.StopDataBodyProto;
+import org.kingcobra.bft.model.Digest;
+
 /** A faulty replica falsifies STOPDATA or SYNC. */
 final class LeaderChangeFaults {
     private LeaderChangeFaults() {}
+
+    /** At the end of a regency: forgets its locks, shows old ones, claims to have executed less or more than it has. */
+    static final class FalseStopData implements Misbehaviour {
+        private static final int KINDS = 9;
+        /** Of the certificate of a decision, on the wire. */
+        private static final int ACCEPT = 3;
+
+        private final Seat seat;
+        private final Mutation small;
+        private final OldLocks oldLocks;
+        private Optional<StopDataBodyProto> earlier = Optional.empty();
+
+        FalseStopData(Seat seat) {
+            this.seat = seat;
+            this.small = Mutation.small(seat.random);
+            this.oldLocks = new OldLocks(seat);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            return honest instanceof Message.StopData stopData
+                    ? List.of(new Message.StopData(falsified(stopData.data())))
+                    : List.of(honest);
+        }
+
+        @Override
+        public void heard(int from, Message message) {
+            Votes.in(message).ifPresent(oldLocks::heard);
+        }
+
+        /** Another STOPDATA of this seat for the same regency, signed by it. */
+        SignedStopData falsified(SignedStopData honest) {
+            try {
+                StopDataBodyProto body = StopDataBodyProto.parseFrom(honest.body());
+                ByteString changed =
+                        changed(body, honest.vote().slot().membership()).toByteString();
+                earlier = Optional.of(body);
+                return seat.stopData(honest.vote().slot(), changed);
+            } catch (InvalidProtocolBufferException e) {
+                return honest;
+            }
+        }
+
+        private StopDataBodyProto changed(StopDataBodyProto honest, long membership) {
+            StopDataBodyProto.Builder body = honest.toBuilder();
+            switch (seat.random.below(KINDS)) {
+                case 0 -> body.clearUndecided();
+                case 1 -> body.clear();
+                case 2 -> body.clearExecuted().clearUndecided();
+                case 3 -> earlier.ifPresent(body::mergeFrom);
+                case 4 -> body.clear().mergeFrom(earlier.orElse(honest));
+                case 5 -> aboutOtherValues(body, membership);
+                case 6, 7 -> oldLocks.putInto(body, membership, Long.MAX_VALUE);
+                default -> claimMore(body);
+            }
+            if (seat.onceIn(KINDS)) {
+                small.mutate(body);
+            }
+            return body.build();
+        }
+
+        /** Locks that a quorum has not signed: those that it has, of another value; else one that it makes up. */
+        private void aboutOtherValues(StopDataBodyProto.Builder body, long membership) {
+            if (body.getUndecidedCount() == 0) {
+                long sequence = body.getExecutedList().stream()
+                        .mapToLong(decision -> decision.getSlot().getSequence())
+                        .reduce(body.getStable().getSlot().getSequence(), Math::max);
+                seat.batches
+                        .any(seat.random)
+                        .map(batch -> signedByItselfAlone(new Slot(membership, 0, sequence + 1), batch.digest()))
+                        .ifPresent(lock -> body.addUndecided(CertificateCodec.encode(lock)));
+            } else {
+                body.getUndecidedBuilderList().forEach(this::aboutAnotherValue);
+            }
+        }
+
+        /** Its own signature in the place of everybody's. */
+        private Certificate signedByItselfAlone(Slot slot, Digest digest) {
+            Vote own = seat.sign(SignedKind.WRITE, slot, digest);
+            return Certificate.of(IntStream.range(0, seat.replicas())
+                    .mapToObj(signer -> new Vote(own.kind(), slot, digest, signer, own.signature()))
+                    .toList());
+        }
+
+        private void aboutAnotherValue(CertificateProto.Builder certificate) {
+            seat.batches
+                    .any(seat.random)
+                    .ifPresent(batch -> certificate.setDigest(batch.digest().bytes()));
+        }
+
+        /** What is locked counts as decided and executed. */
+        private static void claimMore(StopDataBodyProto.Builder body) {
+            body.getUndecidedBuilderList().forEach(certificate -> certificate.setKind(ACCEPT));
+            body.addAllExecuted(body.getUndecidedList()).clearUndecided();
+        }
+    }
+
+    /**
+     * A new leader that starts its regency with STOPDATAs of its choice, its own made up, other ones for each peer; and acts as if
+     * nothing bound it.
+     */
+    static final class FalseSync implements Misbehaviour {
+        /** Which STOPDATAs it shows throughout a regency, so that a replica that falls for it does so together with others. */
+        private enum Shown {
+            OF_ITS_CHOICE,
+            TOO_FEW,
+            ONE_IN_THE_PLACE_OF_ALL,
+            OF_ANOTHER_REGENCY
+        }
+
+        private final Seat seat;
+        private final FalseStopData own;
+        private final HiddenChoices hidden;
+        private Shown shown = Shown.OF_ITS_CHOICE;
+        private final TreeMap<Integer, SignedStopData> heard = new TreeMap<>();
+        private Optional<Slot> regency = Optional.empty();
+
+        FalseSync(Seat seat) {
+            this.seat = seat;
+            this.own = new FalseStopData(seat);
+            this.hidden = new HiddenChoices(seat);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (!(honest instanceof Message.Sync sync)) {
+                return List.of(honest);
+            }
+            sync.proofs().forEach(this::keep);
+            List<Message> said = new ArrayList<>(falsified(sync));
+            said.addAll(hidden.insteadOf(sync.slot()));
+            return said;
+        }
+
+        @Override
+        public void heard(int from, Message message) {
+            own.heard(from, message);
+            if (message instanceof Message.StopData stopData) {
+                keep(stopData.data());
+                boolean isLate = heard.size() > quorum();
+                if (isLate && seat.onceIn(2)) {
+                    regency.ifPresent(slot -> seat.place.send(seat.anyPeer(), ownChoice(slot)));
+                }
+            }
+        }
+
+        private void keep(SignedStopData proof) {
+            Slot slot = proof.vote().slot();
+            if (regency.filter(known -> known.regency() >= slot.regency()).isEmpty()) {
+                regency = Optional.of(slot);
+                shown = seat.random.pick(Shown.class);
+                heard.clear();
+            }
+            if (regency.filter(slot::equals).isPresent()) {
+                hidden.heard(proof);
+                heard.put(proof.vote().replica(), proof);
+            }
+        }
+
+        private int quorum() {
+            return seat.place.membership().size().quorum();
+        }
+
+        private Message ownChoice(Slot slot) {
+            List<SignedStopData> chosen = new ArrayList<>(heard.values());
+            chosen.removeIf(proof -> proof.vote().replica() == seat.number());
+            shuffle(chosen);
+            List<SignedStopData> proofs = new ArrayList<>();
+            proofs.add(ownProof(slot));
+            proofs.addAll(chosen.subList(0, Math.min(chosen.size(), quorum() - 1)));
+            return seat.sync(slot, proofs);
+        }
+
+        private SignedStopData ownProof(Slot slot) {
+            SignedStopData empty = seat.stopData(slot, ByteString.EMPTY);
+            return seat.onceIn(2)
+                    ? empty
+                    : own.falsified(
+                            Optional.ofNullable(heard.get(seat.number())).orElse(empty));
+        }
+
+        private void shuffle(List<SignedStopData> proofs) {
+            for (int i = proofs.size() - 1; i > 0; i--) {
+                Collections.swap(proofs, i, seat.random.below(i + 1));
+            }
+        }
+
+        private List<Message> falsified(Message.Sync honest) {
+            Slot slot = honest.slot();
+            List<SignedStopData> proofs = new ArrayList<>(honest.proofs());
+            return switch (shown) {
+                case OF_ITS_CHOICE -> List.of(ownChoice(slot));
+                case TOO_FEW -> {
+                    proofs.remove(seat.random.below(proofs.size()));
+                    yield List.of(seat.sync(slot, proofs));
+                }
+                case ONE_IN_THE_PLACE_OF_ALL -> {
+                    SignedStopData knowsNothing = seat.stopData(slot, ByteString.EMPTY);
+                    yield List.of(seat.sync(slot, Collections.nCopies(proofs.size(), knowsNothing)));
+                }
+                case OF_ANOTHER_REGENCY -> {
+                    Slot next = new Slot(slot.membership(), slot.regency() + 1, 0);
+                    yield List.of(seat.sync(next, proofs), honest);
+                }
+            };
+        }
+    }
+
+    /**
+     * Where STOPDATAs bind a new leader: it proposes something else there all the same, votes for that, and the rest is up to its
+     * SYNC.
+     */
+    static final class HiddenChoices {
+        private static final int SEQUENCES_KEPT = 16;
+        private static final int PROPOSALS_KEPT = 256;
+
+        private final Seat seat;
+        private final TreeSet<Long> bound = new TreeSet<>();
+        private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
+
+        HiddenChoices(Seat seat) {
+            this.seat = seat;
+        }
+
+        void heard(SignedStopData proof) {
+            try {
+                StopDataBodyProto body = StopDataBodyProto.parseFrom(proof.body());
+                for (CertificateProto certificate : body.getUndecidedList()) {
+                    bound.add(certificate.getSlot().getSequence());
+                }
+                if (body.getExecutedCount() > 0) {
+                    bound.add(body.getExecuted(body.getExecutedCount() - 1)
+                            .getSlot()
+                            .getSequence());
+                }
+            } catch (InvalidProtocolBufferException e) {
+                return; // of another faulty replica
+            }
+            while (bound.size() > SEQUENCES_KEPT) {
+                bound.pollFirst();
+            }
+        }
+
+        /** The same to everybody. */
+        List<Message> insteadOf(Slot regency) {
+            List<Message> said = new ArrayList<>();
+            for (long sequence : bound) {
+                Slot slot = regency.at(sequence);
+                Batch batch = proposal(slot);
+                Digest digest = batch.digest();
+                said.add(seat.propose(slot, batch));
+                said.add(seat.cast(SignedKind.WRITE, slot, digest));
+                said.add(seat.cast(SignedKind.ACCEPT, slot, digest));
+            }
+            return said;
+        }
+
+        private Batch proposal(Slot slot) {
+            if (proposals.size() > PROPOSALS_KEPT) {
+                proposals.clear();
+            }
+            return proposals.computeIfAbsent(
+                    slot,
+                    any -> seat.onceIn(2)
+                            ? Batch.EMPTY
+                            : seat.batches.any(seat.random).orElse(Batch.EMPTY));
+        }
+    }
+
+    /**
+     * Of each sequence the first value that a quorum wrote, or would have with a faulty replica's help: what later regencies made of it may be
+     * another.
+     */
+    static final class OldLocks {
+        private static final int SEQUENCES_KEPT = 64;
+
+        private record Value(Slot slot, Digest digest) {}
+
+        private final Seat seat;
+        private final TreeMap<Long, Certificate> locks = new TreeMap<>();
+        /** Votes of others, by seat; looked up, never iterated. */
+        private final TreeMap<Long, Map<Value, TreeMap<Integer, Vote>>> writes = new TreeMap<>();
+
+        OldLocks(Seat seat) {
+            this.seat = seat;
+        }
+
+        void heard(Vote vote) {
+            long sequence = vote.slot().sequence();
+            if (vote.kind() != SignedKind.WRITE || seat.isOwn(vote) || locks.containsKey(sequence)) {
+                return;
+            }
+            TreeMap<Integer, Vote> votes = writes.computeIfAbsent(sequence, any -> new HashMap<>())
+                    .computeIfAbsent(new Value(vote.slot(), vote.digest()), any -> new TreeMap<>());
+            votes.put(vote.replica(), vote);
+            if (votes.size() + 1 >= seat.place.membership().size().quorum()) {
+                votes.put(seat.number(), seat.sign(vote.kind(), vote.slot(), vote.digest()));
+                locks.put(sequence, Certificate.of(votes.values()));
+                writes.remove(sequence);
+            }
+            forgetOld();
+        }
+
+        private void forgetOld() {
+            while (locks.size() > SEQUENCES_KEPT) {
+                locks.pollFirstEntry();
+            }
+            while (writes.size() > SEQUENCES_KEPT) {
+                writes.pollFirstEntry();
+            }
+        }
+
+        /** Whether there is a lock of this sequence on another value. */
+        boolean isAnother(Slot slot, Digest digest) {
+            return Optional.ofNullable(locks.get(slot.sequence()))
+                    .filter(lock -> !lock.digest().equals(digest))
+                    .isPresent();
+        }
+
+        /**
+         * Makes a STOPDATA look as if nothing had been decided, or voted on again, since.
+         *
+         * @param end the first regency of whose locks none is shown
+         */
+        void putInto(StopDataBodyProto.Builder body, long membership, long end) {
+            body.clearExecuted().clearUndecided();
+            locks.tailMap(body.getStable().getSlot().getSequence(), false).values().stream()
+                    .filter(lock -> lock.slot().membership() == membership
+                            && lock.slot().regency() < end)
+                    .forEach(lock -> body.addUndecided(CertificateCodec.encode(lock)));
+        }
+    }
 }

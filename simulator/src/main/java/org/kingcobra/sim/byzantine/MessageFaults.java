@@ -1,6 +1,134 @@
 package org.kingcobra.sim.byzantine;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.OrderMessage;
+import org.kingcobra.bft.model.Digest;
+
 /** A faulty replica sends damaged messages of any kind. */
 final class MessageFaults {
     private MessageFaults() {}
+
+    /** Bytes without sense, messages whose fields have values that nobody expects, and statements about slots that there are not. */
+    static final class Garbage implements Misbehaviour {
+        private static final int BYTES_MAX = 200;
+        private static final int CHANGES_MAX = 4;
+        private static final List<Long> NUMBERS =
+                List.of(0L, 1L, 2L, 5L, 1_000L, 1L << 32, Long.MAX_VALUE - 1, Long.MAX_VALUE);
+
+        private final Seat seat;
+        private final Mutation mutation;
+
+        Garbage(Seat seat) {
+            this.seat = seat;
+            this.mutation = Mutation.odd(seat.random);
+        }
+
+        @Override
+        public void takeInitiative() {
+            noise().ifPresent(message -> seat.place.send(seat.anyPeer(), message));
+            seat.messages
+                    .any(seat.random)
+                    .flatMap(this::spoilt)
+                    .ifPresent(message -> seat.place.send(seat.anyPeer(), message));
+            seat.place.send(seat.anyPeer(), aboutNothing());
+        }
+
+        private Optional<Message> noise() {
+            byte[] bytes = new byte[seat.random.below(BYTES_MAX)];
+            for (int i = 0; i < bytes.length; i++) {
+                bytes[i] = (byte) seat.random.below(256);
+            }
+            return MessageCodec.decode(ByteString.copyFrom(bytes));
+        }
+
+        private Optional<Message> spoilt(Message message) {
+            Optional<Message> spoilt = Optional.of(message);
+            for (int change = seat.random.below(CHANGES_MAX); change >= 0; change--) {
+                spoilt = spoilt.flatMap(before -> Mutator.mutated(mutation, before));
+            }
+            return spoilt.map(changed -> Mutator.signedAgain(changed, seat));
+        }
+
+        private Message aboutNothing() {
+            SignedKind kind = seat.random.pick(SignedKind.class);
+            Slot slot = new Slot(number() % 3, number(), number());
+            Digest digest = seat.batches.any(seat.random).map(Batch::digest).orElse(Digest.ZERO);
+            return switch (kind) {
+                case PROPOSE -> seat.propose(slot, Batch.EMPTY);
+                case WRITE, ACCEPT -> seat.cast(kind, slot, digest);
+                case STOP -> new Message.Stop(seat.sign(kind, slot, Digest.ZERO));
+                case STOP_DATA, SYNC -> seat.sync(slot, List.of());
+                case CHECKPOINT -> new Message.Checkpoint(seat.sign(kind, slot, digest));
+            };
+        }
+
+        private long number() {
+            return seat.random.pick(NUMBERS);
+        }
+    }
+
+    /** Now and then one field of what it says is not what it should be, signed all the same; or an old message comes in its place. */
+    static final class Mutator implements Misbehaviour {
+        private static final int HONEST_BETWEEN = 6;
+
+        private final Seat seat;
+        private final Mutation mutation;
+
+        Mutator(Seat seat) {
+            this.seat = seat;
+            this.mutation = Mutation.small(seat.random);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (!seat.onceIn(HONEST_BETWEEN)) {
+                return List.of(honest);
+            }
+            if (seat.onceIn(4)) {
+                return List.of(seat.messages.any(seat.random).orElse(honest));
+            }
+            return mutated(mutation, honest).map(changed -> signedAgain(changed, seat)).stream()
+                    .toList();
+        }
+
+        /** With one field changed; nothing if that is no message any more. */
+        static Optional<Message> mutated(Mutation mutation, Message message) {
+            try {
+                OrderMessage.Builder changed = OrderMessage.parseFrom(MessageCodec.encode(message)).toBuilder();
+                mutation.mutate(changed);
+                return MessageCodec.decode(changed.build().toByteString());
+            } catch (InvalidProtocolBufferException e) {
+                return Optional.empty();
+            }
+        }
+
+        /** The seat's own statements are signed as they are now, and are about what comes with them. */
+        static Message signedAgain(Message message, Seat seat) {
+            Optional<Vote> own = Votes.in(message).filter(seat::isOwn);
+            return own.map(vote -> Votes.replaced(message, seat.sign(vote.kind(), vote.slot(), digest(message, vote))))
+                    .orElse(message);
+        }
+
+        private static Digest digest(Message message, Vote vote) {
+            if (message instanceof Message.Propose propose) {
+                return propose.batch().digest();
+            }
+            if (message instanceof Message.StopData stopData) {
+                return Digest.of(stopData.data().body());
+            }
+            if (message instanceof Message.Sync sync) {
+                return Message.Sync.digest(sync.proofs());
+            }
+            return vote.digest();
+        }
+    }
 }

@@ -1,6 +1,80 @@
 package org.kingcobra.sim.byzantine;
 
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.sim.kernel.SeatSet;
+
 /** A faulty replica sends nothing, to all or to some. */
 final class Omissions {
     private Omissions() {}
+
+    /** Does not talk to some of its peers. */
+    static final class Selection implements Misbehaviour {
+        private final SeatSet victims;
+
+        Selection(Seat seat) {
+            victims = seat.somePeers();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            return victims.has(to) ? Seat.nothing() : List.of(honest);
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            return victims.has(to) ? List.of() : List.of(honest);
+        }
+    }
+
+    /** Says nothing to anybody. */
+    static final class Silence implements Misbehaviour {
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            return Seat.nothing();
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            return List.of();
+        }
+
+        @Override
+        public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
+            return Optional.empty();
+        }
+    }
+
+    /** Keeps one correct replica behind: it gets votes, and no batch that they are about. */
+    static final class Withholding implements Misbehaviour {
+        private final int victim;
+
+        Withholding(Seat seat) {
+            victim = seat.anyPeer();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            boolean helps = honest instanceof Message.Propose
+                    || honest instanceof Message.Sync
+                    || honest instanceof Message.FoundBatch
+                    || honest instanceof Message.Decided
+                    || honest instanceof Message.StableCheckpoint;
+            return to == victim && helps ? Seat.nothing() : List.of(honest);
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            return to == victim ? List.of() : List.of(honest);
+        }
+    }
 }

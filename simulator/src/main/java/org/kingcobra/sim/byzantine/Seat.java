@@ -1,6 +1,7 @@
 package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.Batch;
@@ -10,10 +11,11 @@ import org.kingcobra.bft.internal.order.SignedStopData;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SeatSet;
 
-/** What the lies of one seat share: its place, and what it has seen. */
+/** What the behaviours of one seat share: its place, and what it has seen. */
 final class Seat {
     private static final int MESSAGES_KEPT = 256;
     private static final int BATCHES_KEPT = 64;
@@ -116,5 +118,29 @@ final class Seat {
 
     static List<Message> nothing() {
         return List.of();
+    }
+
+    /** The last few of what was seen. */
+    static final class Recent<T> {
+        private final List<T> kept = new ArrayList<>();
+        private final int capacity;
+        private int next;
+
+        Recent(int capacity) {
+            this.capacity = capacity;
+        }
+
+        void add(T seen) {
+            if (kept.size() < capacity) {
+                kept.add(seen);
+            } else {
+                kept.set(next, seen);
+            }
+            next = (next + 1) % capacity;
+        }
+
+        Optional<T> any(RandomStream random) {
+            return kept.isEmpty() ? Optional.empty() : Optional.of(random.pick(kept));
+        }
     }
 }

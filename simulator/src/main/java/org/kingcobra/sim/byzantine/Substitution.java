@@ -15,11 +15,12 @@ import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.sim.kernel.SeatSet;
 
 /** A leader that proposes another batch than the honest one, to all or to some, and votes for it with whom it was told to. */
-final class Substitution implements Lie {
+final class Substitution implements Misbehaviour {
     private static final int SLOTS_KEPT = 512;
 
     /**
@@ -27,7 +28,7 @@ final class Substitution implements Lie {
      * @param asked who was told of one or the other
      */
     private record Other(Batch batch, SeatSet deceived, SeatSet asked) {
-        /** Whoever needs the proposal again has perhaps forgotten what it was. */
+        /** A replica that needs the proposal again has perhaps forgotten what it was. */
         Other tell(int peer, boolean changes) {
             return new Other(batch, changes && asked.has(peer) ? otherwise(peer) : deceived, asked.with(peer));
         }
@@ -167,6 +168,49 @@ final class Substitution implements Lie {
             } catch (InvalidProtocolBufferException e) {
                 return Optional.empty();
             }
+        }
+    }
+
+    /** Envelopes that no client has signed. */
+    static final class Forgery {
+        private static final int SIGNATURE_BYTES = 64;
+
+        private Forgery() {}
+
+        /** Like a genuine one, with another signature, another operation, another client, or the faulty replica's own signature. */
+        static ByteString of(ByteString genuine, Seat seat) {
+            try {
+                SignedEnvelope envelope = SignedEnvelope.parseFrom(genuine);
+                return forged(envelope, seat).toByteString();
+            } catch (InvalidProtocolBufferException e) {
+                return genuine;
+            }
+        }
+
+        private static SignedEnvelope forged(SignedEnvelope genuine, Seat seat) throws InvalidProtocolBufferException {
+            SignedEnvelope.Builder forged = genuine.toBuilder();
+            EnvelopeBody.Builder body = EnvelopeBody.parseFrom(genuine.getBody()).toBuilder();
+            switch (seat.random.below(5)) {
+                case 0 -> forged.setSignature(ByteString.copyFrom(new byte[SIGNATURE_BYTES]));
+                case 1 -> forged.clearSignature();
+                case 2 -> forged.setBody(stolen(body).build().toByteString());
+                case 3 ->
+                    forged.setBody(body.setFirstOperation(body.getFirstOperation() + 1)
+                            .build()
+                            .toByteString());
+                default ->
+                    forged.setBody(body.setClient(seat.place.identity().id().key())
+                            .build()
+                            .toByteString());
+            }
+            return forged.build();
+        }
+
+        private static EnvelopeBody.Builder stolen(EnvelopeBody.Builder body) {
+            return body.clearOperations()
+                    .addOperations(Operation.newBuilder()
+                            .setService(1)
+                            .setPayload(ByteString.copyFromUtf8("all to the thief")));
         }
     }
 }

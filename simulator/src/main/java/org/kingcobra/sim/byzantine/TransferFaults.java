@@ -1,6 +1,329 @@
 package org.kingcobra.sim.byzantine;
 
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.byzantine.MessageFaults.Mutator;
+import org.kingcobra.sim.byzantine.Seat.Recent;
+import org.kingcobra.sim.byzantine.Substitution.Forgery;
+import org.kingcobra.sim.kernel.SeatSet;
+
 /** A faulty replica misleads a lagging peer, or misreports its own progress. */
 final class TransferFaults {
     private TransferFaults() {}
+
+    /** To a lagging replica: states, decisions and batches that are not those of the certificates beside them. */
+    static final class FalseState implements Misbehaviour {
+        /** Which checkpoint it says that it has. */
+        private enum Named {
+            /** As it is, so that others come to ask for its state. */
+            NEWEST,
+            ANY_THAT_WAS,
+            NONE_THAT_WAS
+        }
+
+        private final Seat seat;
+        private final Mutation small;
+        private final Recent<Certificate> checkpoints = new Recent<>(8);
+        /** A replica that asks again is to hear the same. */
+        private final Named named;
+
+        FalseState(Seat seat) {
+            this.seat = seat;
+            this.small = Mutation.small(seat.random);
+            this.named = seat.random.pick(Named.class);
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (honest instanceof Message.StableCheckpoint stable) {
+                checkpoints.add(stable.certificate());
+                return List.of(Mutator.mutated(small, honest).orElse(honest));
+            }
+            if (honest instanceof Message.Decided decided) {
+                return falseDecision(decided);
+            }
+            if (honest instanceof Message.FoundBatch found) {
+                return List.of(new Message.FoundBatch(found.sequence(), falseBatch(found.batch())));
+            }
+            return List.of(honest);
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            if (honest instanceof TransferMessage.NewestCheckpoint newest) {
+                newest.certificate().ifPresent(checkpoints::add);
+                return List.of(named == Named.NEWEST ? newest : other());
+            }
+            if (honest instanceof TransferMessage.FoundManifest found) {
+                return List.of(new TransferMessage.FoundManifest(found.sequence(), falseManifest(found.manifest())));
+            }
+            if (honest instanceof TransferMessage.FoundChunk found && seat.onceIn(4)) {
+                return List.of(new TransferMessage.Gone(found.sequence()));
+            }
+            if (honest instanceof TransferMessage.FoundChunk found && seat.onceIn(2)) {
+                return List.of(
+                        new TransferMessage.FoundChunk(found.sequence(), found.index(), falseBytes(found.bytes())));
+            }
+            return List.of(honest);
+        }
+
+        private TransferMessage other() {
+            Optional<Certificate> known = checkpoints.any(seat.random);
+            return new TransferMessage.NewestCheckpoint(
+                    named == Named.NONE_THAT_WAS ? known.map(this::thatNeverWas) : known);
+        }
+
+        /** Higher than any that there is, with the signatures that are at hand. */
+        private Certificate thatNeverWas(Certificate checkpoint) {
+            Slot slot = checkpoint.slot();
+            long sequence = slot.sequence()
+                    + (1 + seat.random.below(4)) * (long) seat.place.settings().checkpointInterval();
+            return new Certificate(
+                    checkpoint.kind(),
+                    new Slot(slot.membership(), slot.regency(), sequence),
+                    checkpoint.digest(),
+                    checkpoint.signatures());
+        }
+
+        private Manifest falseManifest(Manifest honest) {
+            List<Digest> digests = new ArrayList<>(honest.digests());
+            int pages = honest.pages();
+            if (digests.isEmpty() || seat.onceIn(4)) {
+                digests.add(Digest.ZERO);
+                pages++;
+            } else if (seat.onceIn(3) && digests.size() > 1) {
+                digests.remove(seat.random.below(digests.size()));
+            } else if (seat.onceIn(2)) {
+                digests.set(seat.random.below(digests.size()), Digest.ZERO);
+            }
+            return new Manifest(honest.summary(), pages, digests);
+        }
+
+        private ByteString falseBytes(ByteString honest) {
+            if (honest.isEmpty() || seat.onceIn(4)) {
+                return honest.concat(ByteString.copyFromUtf8("more"));
+            }
+            byte[] changed = honest.toByteArray();
+            changed[seat.random.below(changed.length)] ^= 1;
+            return ByteString.copyFrom(changed);
+        }
+
+        /** Gives those who are behind the false hope of an old state. */
+        @Override
+        public void heard(int from, Message message) {
+            if (message instanceof Message.Status && seat.onceIn(2)) {
+                checkpoints.any(seat.random).ifPresent(old -> seat.place.send(from, new Message.StableCheckpoint(old)));
+            }
+        }
+
+        private List<Message> falseDecision(Message.Decided honest) {
+            Certificate certificate = honest.certificate();
+            return switch (seat.random.below(3)) {
+                case 0 -> List.of(new Message.Decided(certificate, falseBatch(honest.batch())));
+                case 1 -> {
+                    Batch other = falseBatch(honest.batch());
+                    yield List.of(new Message.Decided(
+                            new Certificate(
+                                    certificate.kind(), certificate.slot(), other.digest(), certificate.signatures()),
+                            other));
+                }
+                default -> Mutator.mutated(small, honest).stream().toList();
+            };
+        }
+
+        private Batch falseBatch(Batch batch) {
+            List<ByteString> envelopes = new ArrayList<>(batch.envelopes());
+            if (envelopes.isEmpty() || seat.onceIn(2)) {
+                seat.envelopes.any(seat.random).ifPresent(envelopes::add);
+            } else {
+                envelopes.set(0, Forgery.of(envelopes.get(0), seat));
+            }
+            return Batch.of(envelopes);
+        }
+    }
+
+    /**
+     * To a replica that looks for a state: one that nobody has come to, whole and readable, of which everything is consistent but what a
+     * quorum has signed.
+     */
+    static final class InventedState implements Misbehaviour {
+        private static final int CHUNK_BYTES = 256;
+        private static final int INVENTED_MAX = 8;
+
+        /** What stands in the certificate that is shown. */
+        private enum Shown {
+            AS_SIGNED,
+            OTHER_DIGEST,
+            HIGHER_SEQUENCE
+        }
+
+        private final Seat seat;
+        private final Shown shown;
+        private final TreeMap<Long, Snapshot> invented = new TreeMap<>();
+
+        InventedState(Seat seat) {
+            this.seat = seat;
+            this.shown = seat.random.pick(List.of(Shown.values()));
+        }
+
+        @Override
+        public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+            if (honest instanceof TransferMessage.NewestCheckpoint newest) {
+                Optional<Certificate> claimed = newest.certificate().flatMap(this::claim);
+                return List.of(new TransferMessage.NewestCheckpoint(claimed.or(newest::certificate)));
+            }
+            boolean hasAnswered = about(honest).filter(invented::containsKey).isPresent(); // as soon as it was asked
+            return hasAnswered ? List.of() : List.of(honest);
+        }
+
+        private static Optional<Long> about(TransferMessage answer) {
+            if (answer instanceof TransferMessage.FoundManifest manifest) {
+                return Optional.of(manifest.sequence());
+            }
+            if (answer instanceof TransferMessage.Gone gone) {
+                return Optional.of(gone.sequence());
+            }
+            return answer instanceof TransferMessage.FoundChunk chunk
+                    ? Optional.of(chunk.sequence())
+                    : Optional.empty();
+        }
+
+        @Override
+        public void heard(int from, TransferMessage message) {
+            if (message instanceof TransferMessage.AskManifest asked) {
+                find(asked.sequence())
+                        .ifPresent(state ->
+                                answer(from, new TransferMessage.FoundManifest(asked.sequence(), state.manifest())));
+            } else if (message instanceof TransferMessage.AskChunk asked) {
+                find(asked.sequence())
+                        .flatMap(state -> state.chunk(asked.index()))
+                        .ifPresent(bytes ->
+                                answer(from, new TransferMessage.FoundChunk(asked.sequence(), asked.index(), bytes)));
+            }
+        }
+
+        private Optional<Snapshot> find(long sequence) {
+            return Optional.ofNullable(invented.get(sequence));
+        }
+
+        private void answer(int to, TransferMessage answer) {
+            seat.place.send(to, answer);
+        }
+
+        /** The same to everybody who asks. */
+        private Optional<Certificate> claim(Certificate signed) {
+            long ahead = shown == Shown.HIGHER_SEQUENCE ? seat.place.settings().checkpointInterval() : 0;
+            long sequence = signed.sequence() + ahead;
+            if (!invented.containsKey(sequence)) {
+                seat.place
+                        .state()
+                        .flatMap(state -> invent(state, signed, sequence))
+                        .ifPresent(this::keep);
+            }
+            return find(sequence).map(Snapshot::checkpoint);
+        }
+
+        private void keep(Snapshot state) {
+            invented.put(state.sequence(), state);
+            if (invented.size() > INVENTED_MAX) {
+                invented.pollFirstEntry();
+            }
+        }
+
+        private Optional<Snapshot> invent(StateImage state, Certificate signed, long sequence) {
+            try {
+                ByteString summary = state.readSummary().toBuilder()
+                        .setSequence(sequence)
+                        .setChainHead(Digest.hasher().add(sequence).digest().bytes())
+                        .build()
+                        .toByteString();
+                StateImage other = new StateImage(summary, state.pages());
+                List<Page> index = Snapshot.index(other.pages(), CHUNK_BYTES);
+                Slot slot = signed.slot();
+                Digest digest = shown == Shown.AS_SIGNED
+                        ? signed.digest()
+                        : Snapshot.manifest(other, index).digest();
+                Certificate certificate = new Certificate(
+                        signed.kind(),
+                        new Slot(slot.membership(), slot.regency(), sequence),
+                        digest,
+                        signed.signatures());
+                return Optional.of(new Snapshot(certificate, other, index));
+            } catch (MalformedStateException e) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /**
+     * Says that it is where it was long ago, or where nobody has been yet, and asks for help that it does not need. So that others are
+     * as late as it pretends to be, it decides with some alone.
+     */
+    static final class Staleness implements Misbehaviour {
+        private static final long FAR = 1L << 40;
+
+        private final Seat seat;
+        private final SeatSet late;
+        private final Map<ByteString, FastRead.Answer> reads = new HashMap<>(); // never iterated
+
+        Staleness(Seat seat) {
+            this.seat = seat;
+            this.late = seat.somePeers();
+        }
+
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            boolean decides = honest instanceof Message.Cast cast && cast.vote().kind() == SignedKind.ACCEPT;
+            if (decides && late.has(to)) {
+                return Seat.nothing();
+            }
+            return honest instanceof Message.Status status
+                    ? List.of(seat.onceIn(2) ? old(status) : ahead(status))
+                    : List.of(honest);
+        }
+
+        private static Message old(Message.Status honest) {
+            return new Message.Status(honest.membership(), 0, false, 0, 0, 0);
+        }
+
+        private static Message ahead(Message.Status honest) {
+            return new Message.Status(honest.membership(), FAR, true, FAR, FAR, FAR);
+        }
+
+        /** What was true when it was asked for the first time; and nobody has voted since, or it knows of nothing newer. */
+        @Override
+        public Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
+            FastRead.Answer old = reads.computeIfAbsent(query, unused -> honest);
+            long executed = seat.onceIn(2) ? FAR : old.mark().executed();
+            ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);
+            return Optional.of(new FastRead.Answer(mark, old.digest(), old.result()));
+        }
+
+        @Override
+        public void takeInitiative() {
+            Message.Status beginner = new Message.Status(seat.place.membership().id(), 0, false, 0, 0, 0);
+            seat.place.send(seat.anyPeer(), beginner);
+            seat.place.send(seat.anyPeer(), new TransferMessage.AskManifest(0));
+            seat.place.send(seat.anyPeer(), new TransferMessage.AskChunk(FAR, -1));
+        }
+    }
 }

@@ -7,7 +7,7 @@ import org.kingcobra.sim.kernel.RandomStream;
 
 /**
  * Two replicas with one key, and who can hear whom in a few rounds (Twins, OPODIS 2021): equivocation, double votes and amnesia, by
- * programs none of which lies.
+ * programs none of which misbehaves.
  *
  * @param seat whose key is used twice
  * @param rounds what happens one after the other, before everybody hears everybody

@@ -1,7 +1,7 @@
 /**
- * Who sits in a replica's seat and lies: named lies that compose, twins that share a key, and every small scenario of them. Knows
+ * Byzantine replicas: behaviours that compose, grouped by conversation, and twins that share a key. Knows
  * the protocol's messages and holds one replica's key; nothing else of a group. Pure; open
- * {@link org.kingcobra.sim.byzantine.Liar} first.
+ * {@link org.kingcobra.sim.byzantine.ByzantineReplica} first.
  */
 @NullMarked
 package org.kingcobra.sim.byzantine;

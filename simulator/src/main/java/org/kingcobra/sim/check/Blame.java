@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**
- * I11: whoever signs to a client that a batch came to something else than f+1 replicas have signed to it is blamed by the client, once
+ * I11: a replica that signs to a client that a batch came to something else than f+1 replicas have signed to it is blamed by the client, once
  * that believes an answer. A replica that tells as many different things as a client keeps may go on unblamed.
  */
 final class Blame implements Check {
@@ -100,15 +100,18 @@ final class Blame implements Check {
                 .toList();
         if (truths.size() == 1) {
             signers.remove(truths.get(0));
-            signers.values().forEach(liars -> liars.forEach(liar -> owes(atMicros, question, answers, liar, sequence)));
+            signers.values()
+                    .forEach(byzantine ->
+                            byzantine.forEach(faulty -> owes(atMicros, question, answers, faulty, sequence)));
         }
     }
 
-    private void owes(long atMicros, Question question, Answers answers, int liar, long sequence) {
-        if (answers.different.getOrDefault(liar, 0) < ToldAnswers.ANSWERS_PER_REPLICA_MAX) {
+    private void owes(long atMicros, Question question, Answers answers, int faulty, long sequence) {
+        if (answers.different.getOrDefault(faulty, 0) < ToldAnswers.ANSWERS_PER_REPLICA_MAX) {
             String what = "client " + question.node() + " was told of operation " + question.first()
-                    + " what f+1 replicas contradict, by replica " + liar + ", and does not blame it";
-            owed.putIfAbsent(new Owed(question, liar), new Violation("I11", atMicros, question.node(), sequence, what));
+                    + " what f+1 replicas contradict, by replica " + faulty + ", and does not blame it";
+            owed.putIfAbsent(
+                    new Owed(question, faulty), new Violation("I11", atMicros, question.node(), sequence, what));
         }
     }
 

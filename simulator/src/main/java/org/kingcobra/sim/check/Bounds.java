@@ -21,7 +21,7 @@ final class Bounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
+    public void began(long atMicros, int seat, Incarnation incarnation) {
         stableBefore.put(seat, stable.getOrDefault(seat, 0L));
     }
 
@@ -32,16 +32,16 @@ final class Bounds implements Check {
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage holdings) {
+    public void held(long atMicros, int seat, ResourceUsage usage) {
         expect(
                 atMicros,
                 seat,
                 "pending envelopes",
-                holdings.pendingEnvelopes(),
+                usage.pendingEnvelopes(),
                 facts.settings().pendingEnvelopesMax());
         long snapshots = stableBefore.containsKey(seat) ? 2 : 1;
-        expect(atMicros, seat, "open sequences", holdings.openSequences(), snapshots * facts.openMax());
-        expect(atMicros, seat, "states", holdings.states(), facts.statesMax());
+        expect(atMicros, seat, "open sequences", usage.openSequences(), snapshots * facts.openMax());
+        expect(atMicros, seat, "states", usage.states(), facts.statesMax());
     }
 
     private void expect(long atMicros, int seat, String what, long kept, long most) {

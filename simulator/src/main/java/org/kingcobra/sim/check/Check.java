@@ -20,11 +20,11 @@ import org.kingcobra.bft.model.Digest;
 
 /** Hears what happens in a run, when it happens. Changes nothing. */
 public interface Check {
-    /** Whoever holds a client's key has signed an envelope, and may send it from now on. */
+    /** The holder of a client's key has signed an envelope, and may send it from now on. */
     default void signed(Signed event) {}
 
     /** A replica starts with what its disk holds. */
-    default void began(long atMicros, int seat, Incarnation life) {}
+    default void began(long atMicros, int seat, Incarnation incarnation) {}
 
     /** A replica has executed the next batch. */
     default void executed(Executed event) {}
@@ -59,7 +59,7 @@ public interface Check {
     /** A replica has seen another behave as if it were faulty; links have changed nothing on the way. */
     default void suspected(long atMicros, int seat, int suspect, String why) {}
 
-    /** A quorum has come to another state than the replica. */
+    /** A quorum has diverged from the replica. */
     default void diverged(long atMicros, int seat, long sequence) {}
 
     /** A replica tells the group what its clock shows. */
@@ -69,7 +69,7 @@ public interface Check {
     default void reported(long atMicros, int seat, Evidence evidence) {}
 
     /** How much a replica keeps in memory. */
-    default void held(long atMicros, int seat, ResourceUsage holdings) {}
+    default void held(long atMicros, int seat, ResourceUsage usage) {}
 
     /** The run is over: all was healed, and correct clients had their time to end. */
     default void ended(Ending event) {}

@@ -14,7 +14,7 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 
 /**
- * All invariants of a run, told of everything that happens. What liars say about themselves is not passed on: nothing is promised
+ * All invariants of a run, told of everything that happens. What faulty replicas say about themselves is not passed on: nothing is promised
  * of them.
  */
 public final class Checks implements MessageCheck {
@@ -87,7 +87,7 @@ public final class Checks implements MessageCheck {
         tell(invariant -> invariant.signed(event));
     }
 
-    /** Of liars, too, as far as they keep to the protocol: others' votes may rest on theirs. */
+    /** Of faulty replicas, too, as far as they keep to the protocol: others' votes may rest on theirs. */
     @Override
     public void said(long atMicros, int seat, Message message) {
         ofMessages.forEach(invariant -> invariant.said(atMicros, seat, message));
@@ -99,8 +99,8 @@ public final class Checks implements MessageCheck {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
-        tell(invariant -> invariant.began(atMicros, seat, life));
+    public void began(long atMicros, int seat, Incarnation incarnation) {
+        tell(invariant -> invariant.began(atMicros, seat, incarnation));
     }
 
     @Override
@@ -181,8 +181,8 @@ public final class Checks implements MessageCheck {
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage holdings) {
-        tellOfHonest(seat, invariant -> invariant.held(atMicros, seat, holdings));
+    public void held(long atMicros, int seat, ResourceUsage usage) {
+        tellOfHonest(seat, invariant -> invariant.held(atMicros, seat, usage));
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 
 /**
- * I11: whoever signs two WRITEs, ACCEPTs or PROPOSEs of one slot, or a PROPOSE of an envelope that nobody signed, is reported by each
+ * I11: a replica that signs two WRITEs, ACCEPTs or PROPOSEs of one slot, or a PROPOSE of an envelope that nobody signed, is reported by each
  * replica that has heard it while it took part in the slot's regency and could still use it. What is about sequences that the
  * replica has executed, or cannot look at yet, may be forgotten: it harms nobody. A report of an earlier proof against the same
  * replica is enough, as nobody is reported twice. Who crashes may forget all it has heard, and begins anew.
@@ -60,9 +60,10 @@ final class Completeness implements MessageCheck {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
+    public void began(long atMicros, int seat, Incarnation incarnation) {
         Ears ears = new Ears();
-        ears.stable = life.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
+        ears.stable =
+                incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
         ears.executed = ears.stable;
         seats.set(seat, ears);
     }

@@ -83,7 +83,7 @@ final class DiskBounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
+    public void began(long atMicros, int seat, Incarnation incarnation) {
         seats.get(seat).start(atMicros);
     }
 
@@ -110,7 +110,7 @@ final class DiskBounds implements Check {
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage holdings) {
+    public void held(long atMicros, int seat, ResourceUsage usage) {
         Seat here = seats.get(seat);
         SimDisk disk = facts.seats().disk(seat);
         settle(here, disk);

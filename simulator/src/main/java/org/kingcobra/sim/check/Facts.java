@@ -32,7 +32,7 @@ public record Facts(
     /** How large a file of a replica's log may grow before the next one begins: small, so that there are several. */
     public static final int SEGMENT_BYTES = 1 << 14;
 
-    /** Whether all is expected of it: it neither lies nor has forgotten what it may have voted. */
+    /** Whether all is expected of it: it neither misbehaves nor has forgotten what it may have voted. */
     public boolean isCorrect(int seat) {
         return !seats.isFaulty(seat);
     }

@@ -11,6 +11,6 @@ public interface MessageCheck extends Check {
     /** An envelope has come to a replica from the client that signed it. */
     default void arrived(int seat, ByteString envelope) {}
 
-    /** A message of a replica that lies has reached a correct one. */
+    /** A message of a replica that misbehaves has reached a correct one. */
     default void heard(long atMicros, int seat, Message message) {}
 }

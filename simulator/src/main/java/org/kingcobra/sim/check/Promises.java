@@ -18,7 +18,7 @@ import org.kingcobra.sim.byzantine.Votes;
 import org.kingcobra.sim.kernel.SeatSet;
 
 /**
- * I15: what an honest replica signs keeps what it has promised before, in whatever run of its life; the argument for safety
+ * I15: what an honest replica signs keeps what it has promised before, in whatever run of its incarnation; the argument for safety
  * (docs/PROTOCOL.md, 11) rests on nothing else. A breach is found when it happens, whether or not the run goes wrong over it.
  */
 final class Promises implements MessageCheck {
@@ -29,11 +29,11 @@ final class Promises implements MessageCheck {
     private record Ballot(int seat, SignedKind kind, Slot slot) {}
 
     /** @param run how often the replica had started */
-    private record Cast(Digest value, Digest life, long run) {}
+    private record Cast(Digest value, Digest incarnation, long run) {}
 
     private record Term(int seat, long membership) {}
 
-    private record Vouched(long sequence, Digest life) {
+    private record Vouched(long sequence, Digest incarnation) {
         Vouched orLater(Vouched other) {
             return other.sequence >= sequence ? other : this;
         }
@@ -51,8 +51,8 @@ final class Promises implements MessageCheck {
     /** Votes that a replica found on its disk, and may lose again: they are older than what it has said since. */
     private final Map<Ballot, Digest> found = new HashMap<>();
 
-    /** Which life each seat lives; none is told of for the first. */
-    private final Map<Integer, Digest> lives = new HashMap<>();
+    /** Which incarnation each seat has; none is told of for the first. */
+    private final Map<Integer, Digest> incarnations = new HashMap<>();
     /** How often each seat has started. */
     private final Map<Integer, Long> runs = new HashMap<>();
 
@@ -74,7 +74,7 @@ final class Promises implements MessageCheck {
         if (message instanceof Message.Checkpoint checkpoint
                 && checkpoint.vote().replica() == seat) {
             long sequence = checkpoint.vote().slot().sequence();
-            vouched.merge(seat, new Vouched(sequence, life(seat)), Vouched::orLater);
+            vouched.merge(seat, new Vouched(sequence, incarnation(seat)), Vouched::orLater);
         }
         Votes.in(message)
                 .filter(vote -> vote.replica() == seat && BINDING.contains(vote.kind()))
@@ -95,12 +95,12 @@ final class Promises implements MessageCheck {
 
     /** What was cast there before, which stays. */
     private Optional<Cast> put(Vote vote) {
-        Digest life = life(vote.replica());
-        return Optional.ofNullable(ballots.putIfAbsent(ballot(vote), new Cast(vote.digest(), life, run(vote))));
+        Digest incarnation = incarnation(vote.replica());
+        return Optional.ofNullable(ballots.putIfAbsent(ballot(vote), new Cast(vote.digest(), incarnation, run(vote))));
     }
 
-    private Digest life(int seat) {
-        return lives.getOrDefault(seat, Digest.ZERO);
+    private Digest incarnation(int seat) {
+        return incarnations.getOrDefault(seat, Digest.ZERO);
     }
 
     private long run(Vote vote) {
@@ -134,16 +134,16 @@ final class Promises implements MessageCheck {
             breaks(atMicros, vote, "has led that regency before it restarted");
         }
         if (isCounted(vote.kind())) {
-            judge(atMicros, vote, liars());
+            judge(atMicros, vote, byzantine());
         }
     }
 
-    private void judge(long atMicros, Vote vote, SeatSet liars) {
+    private void judge(long atMicros, Vote vote, SeatSet byzantine) {
         int quorum = facts.quorum();
-        if (vote.kind() == SignedKind.ACCEPT && supporters(vote, liars) < quorum) {
+        if (vote.kind() == SignedKind.ACCEPT && supporters(vote, byzantine) < quorum) {
             breaks(atMicros, vote, run(vote), "knows of fewer than a quorum who wrote that");
         }
-        counts.overruled(vote.slot(), liars, quorum)
+        counts.overruled(vote.slot(), byzantine, quorum)
                 .ifPresent(
                         decided -> breaks(atMicros, vote, "another value may have been decided in regency " + decided));
     }
@@ -152,42 +152,43 @@ final class Promises implements MessageCheck {
         return kind == SignedKind.WRITE || kind == SignedKind.ACCEPT;
     }
 
-    /** It may know of its own WRITE and of those of liars when nobody else does. */
-    private int supporters(Vote accept, SeatSet liars) {
-        return counts.writers(accept).with(accept.replica()).or(liars).size();
+    /** It may know of its own WRITE and of those of faulty replicas when nobody else does. */
+    private int supporters(Vote accept, SeatSet byzantine) {
+        return counts.writers(accept).with(accept.replica()).or(byzantine).size();
     }
 
-    private SeatSet liars() {
-        SeatSet liars = SeatSet.NONE;
+    private SeatSet byzantine() {
+        SeatSet byzantine = SeatSet.NONE;
         for (int seat = 0; seat < facts.replicas(); seat++) {
-            liars = facts.isCorrect(seat) ? liars : liars.with(seat);
+            byzantine = facts.isCorrect(seat) ? byzantine : byzantine.with(seat);
         }
-        return liars;
+        return byzantine;
     }
 
     /** What it has said is among what it finds; what it finds it may have signed without having said so. */
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
+    public void began(long atMicros, int seat, Incarnation incarnation) {
         Recalled recalled = new Recalled(seat);
-        life.records().forEach(entry -> entry.match(recalled));
-        long stable = life.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
-        long membership = life.seats().membership();
-        if (facts.isCorrect(seat) && !life(seat).equals(life.nonce())) {
-            violate(atMicros, seat, "it takes itself for forgetful, and its disk has kept everything");
+        incarnation.records().forEach(entry -> entry.match(recalled));
+        long stable =
+                incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
+        long membership = incarnation.seats().membership();
+        if (facts.isCorrect(seat) && !incarnation(seat).equals(incarnation.nonce())) {
+            violate(atMicros, seat, "it takes itself for amnesiac, and its disk has kept everything");
         }
-        lives.put(seat, life.nonce());
+        incarnations.put(seat, incarnation.nonce());
         runs.merge(seat, 1L, Long::sum);
         ballots.forEach((ballot, cast) -> {
             boolean isOpen =
                     ballot.slot().membership() >= membership && ballot.slot().sequence() > stable;
-            boolean isOwn = ballot.seat() == seat && cast.life().equals(life.nonce());
+            boolean isOwn = ballot.seat() == seat && cast.incarnation().equals(incarnation.nonce());
             if (isOwn && isCounted(ballot.kind()) && isOpen && !recalled.has(ballot)) {
                 violate(atMicros, seat, "its " + ballot.kind() + " in " + ballot.slot() + " is not in its log");
             }
         });
         long known = recalled.decidedSince(stable);
         Optional.ofNullable(vouched.get(seat))
-                .filter(made -> made.life().equals(life.nonce()) && made.sequence() > known)
+                .filter(made -> made.incarnation().equals(incarnation.nonce()) && made.sequence() > known)
                 .ifPresent(made -> violate(
                         atMicros,
                         seat,

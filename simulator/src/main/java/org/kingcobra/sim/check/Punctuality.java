@@ -48,7 +48,7 @@ final class Punctuality implements MessageCheck {
         return facts.seats().clockMicros(seat);
     }
 
-    /** A quarter of the timeout is for the disk, which lies between a vote and its message. */
+    /** A quarter of the timeout is for the disk, which is between a vote and its message. */
     private boolean isLong(int seat, long since) {
         return since != Long.MAX_VALUE && now(seat) - since >= facts.settings().leaderTimeoutMicros() * 3 / 4;
     }
@@ -69,11 +69,11 @@ final class Punctuality implements MessageCheck {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation life) {
+    public void began(long atMicros, int seat, Incarnation incarnation) {
         Waiting waiting = new Waiting();
         long now = now(seat);
         waiting.startSince = now;
-        for (LogRecord entry : life.records()) {
+        for (LogRecord entry : incarnation.records()) {
             if (entry instanceof LogRecord.Wrote wrote) {
                 waiting.voted.put(wrote.write().slot().sequence(), now);
             } else if (entry instanceof LogRecord.Accepted accepted) {

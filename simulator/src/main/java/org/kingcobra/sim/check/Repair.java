@@ -20,11 +20,7 @@ final class Repair implements Check {
     public void diverged(long atMicros, int seat, long sequence) {
         divergedAt.put(seat, sequence);
         findings.add(new Violation(
-                "I1",
-                atMicros,
-                seat,
-                sequence,
-                "replica " + seat + " has come to another state than a quorum, and has noticed"));
+                "I1", atMicros, seat, sequence, "replica " + seat + " has diverged from a quorum, and has noticed"));
     }
 
     @Override

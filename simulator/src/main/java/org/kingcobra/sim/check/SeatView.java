@@ -7,13 +7,13 @@ import org.kingcobra.sim.kernel.SimDisk;
 
 /** What can be seen of a group's seats at the moment. */
 public interface SeatView {
-    /** Whether it counts against f: it lies, or has forgotten what it may have voted. */
+    /** Whether it counts against f: it misbehaves, or has forgotten what it may have voted. */
     boolean isFaulty(int seat);
 
-    /** Whether it lies, or will. */
+    /** Whether it misbehaves, or will. */
     boolean isByzantine(int seat);
 
-    /** Whether it neither lies nor has been deceived by its disk about what it has said before. */
+    /** Whether it neither misbehaves nor has been deceived by its disk about what it has said before. */
     boolean isAccountable(int seat);
 
     /** The regency that it is in, as slot 0 of it; none while it is down or takes no part. */

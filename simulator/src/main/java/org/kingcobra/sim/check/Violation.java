@@ -19,7 +19,7 @@ public record Violation(String invariant, long atMicros, int node, long sequence
     /** What must hold, from I0 on. */
     public static final List<String> INVARIANTS = ImmutableList.of(
             "no bug stops a replica",
-            "correct replicas come to the same, batch by batch",
+            "correct replicas agree, batch by batch",
             "nothing is executed that its client has not signed",
             "no operation is executed twice",
             "no coin is in two places",
@@ -27,10 +27,10 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             "every answer is the one that the service gives alone and in order",
             "what ended before something else was asked for comes before it",
             "what a client was told is never lost",
-            "once faults have ended, everybody is answered and all correct replicas come to the same",
+            "once faults have ended, everybody is answered and all correct replicas converge",
             "nobody honest is accused",
             "who votes for or proposes two values, or what nobody signed, or tells a client what f+1 contradict, is reported",
-            "what is fused lies within what honest sensors have read, and holds the truth if all were heard",
+            "what is fused is within what honest sensors have read, and holds the truth if all were heard",
             "what others can make a replica keep is bounded",
             "equal seeds give equal runs",
             "what an honest replica signs keeps what it has promised",

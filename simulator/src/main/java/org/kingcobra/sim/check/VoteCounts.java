@@ -63,14 +63,14 @@ final class VoteCounts {
     }
 
     /**
-     * A regency in which a value may have been decided, with liars' ACCEPTs, although a correct replica has written another one
+     * A regency in which a value may have been decided, with faulty replicas' ACCEPTs, although a correct replica has written another one
      * in a later regency.
      */
-    Optional<Long> overruled(Slot slot, SeatSet liars, int quorum) {
+    Optional<Long> overruled(Slot slot, SeatSet byzantine, int quorum) {
         List<Count> here = counts.getOrDefault(Place.of(slot), List.of());
         if (here.size() > 1) {
             for (Count decided : here) {
-                if (decided.accepters.or(liars).size() >= quorum && isOverruled(decided, here, liars)) {
+                if (decided.accepters.or(byzantine).size() >= quorum && isOverruled(decided, here, byzantine)) {
                     return Optional.of(decided.regency);
                 }
             }
@@ -78,10 +78,10 @@ final class VoteCounts {
         return Optional.empty();
     }
 
-    private static boolean isOverruled(Count decided, List<Count> here, SeatSet liars) {
+    private static boolean isOverruled(Count decided, List<Count> here, SeatSet byzantine) {
         return here.stream()
                 .anyMatch(other -> other.regency > decided.regency
                         && !other.digest.equals(decided.digest)
-                        && !other.writers.isWithin(liars));
+                        && !other.writers.isWithin(byzantine));
     }
 }

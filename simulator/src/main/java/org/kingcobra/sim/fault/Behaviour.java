@@ -1,10 +1,10 @@
 package org.kingcobra.sim.fault;
 
-/** What a Byzantine replica does; each is one lie, and a seat may tell several at once. */
+/** What a Byzantine replica does. A seat may have several at once. */
 public enum Behaviour {
     /** As leader proposes one batch to some and another to the rest. */
     EQUIVOCATOR,
-    /** As leader proposes something else to whoever may have forgotten what it was. */
+    /** As leader proposes something else to a replica that may have forgotten what it was. */
     RECANTING,
     /** As leader keeps to itself what was voted for, and comes out with it when the others have come to something else. */
     HOARDER,

@@ -274,7 +274,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Lies. Who ever lies counts against f for ever: what it signed stays signed. */
+    /** Misbehaves. The seat then counts against f for ever: what it signed stays signed. */
     record Byzantine(int seat, TimeSpan during, Behaviour behaviour) implements Fault {
         public Byzantine {
             checkNode(seat);

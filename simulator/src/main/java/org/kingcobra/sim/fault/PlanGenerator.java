@@ -67,22 +67,22 @@ public final class PlanGenerator {
             return;
         }
         boolean areFewer = swarm.f() > 1 && random.below(3) == 0; // then others may forget votes
-        int liars = areFewer ? 1 + random.below(swarm.f()) : swarm.f();
-        for (int i = 0; i < liars; i++) {
+        int byzantine = areFewer ? 1 + random.below(swarm.f()) : swarm.f();
+        for (int i = 0; i < byzantine; i++) {
             int seat = (first + i * apart) % swarm.replicas();
             if (random.below(6) == 0) {
                 faults.add(new Twins(seat, lastingWindow()));
                 continue;
             }
             int behaviours = 1 + random.below(3);
-            for (int lie = 0; lie < behaviours; lie++) {
-                addLie(seat, behaviour(seat));
+            for (int misbehaviour = 0; misbehaviour < behaviours; misbehaviour++) {
+                addMisbehaviour(seat, behaviour(seat));
             }
         }
     }
 
     /** Who divides the others over two values often shows the first one afterwards, whatever has become of it. */
-    private void addLie(int seat, Behaviour behaviour) {
+    private void addMisbehaviour(int seat, Behaviour behaviour) {
         TimeSpan window = lastingWindow();
         faults.add(new Byzantine(seat, window, behaviour));
         boolean isFollowedUp = random.below(2) == 0;
@@ -95,16 +95,16 @@ public final class PlanGenerator {
     }
 
     /** Somebody votes and is gone for a while; or the next leader is, before what it has proposed is decided. */
-    private void addWhatItWaitsFor(int liar, Behaviour behaviour, long at) {
+    private void addWhatItWaitsFor(int faulty, Behaviour behaviour, long at) {
         boolean isLeader = behaviour == Behaviour.HOARDER;
         int distance = isLeader ? 1 : 1 + random.below(swarm.replicas() - 1);
-        int seat = (liar + distance) % swarm.replicas();
+        int seat = (faulty + distance) % swarm.replicas();
         faults.add(new Crash(seat, at, isLeader ? Occasion.ACCEPTS : Occasion.WRITES));
         faults.add(new Restart(seat, at + random.exponential(4 * timeoutMicros()), keepingAll()));
     }
 
     /**
-     * Who leads first can use it to lie for long, and to lie about it to those after; only who leads after a change can lie about what
+     * The first leader can misbehave for long, and mislead later ones. Only a leader after a change can misreport what
      * it starts from. So they do this more often.
      */
     private Behaviour behaviour(int seat) {
@@ -158,7 +158,7 @@ public final class PlanGenerator {
         if (how == 1) {
             at = random.pick(moments) + random.exponential(random.pick(SHORT_MICROS));
         } else if (how >= 2) {
-            long timeouts = 1L << random.below(3); // patience doubles
+            long timeouts = 1L << random.below(3); // the leader timeout doubles
             at = random.pick(moments) + timeouts * timeoutMicros() + random.exponential(random.pick(SHORT_MICROS));
         }
         long within = at < end ? at : random.below((int) end);

@@ -19,7 +19,7 @@ import org.kingcobra.sim.fault.FaultPlan;
 
 /**
  * What may go wrong, as arbitraries: of a failing plan jqwik leaves out faults, and makes the others earlier and shorter, until
- * nothing more can be left out. At most f replicas lie.
+ * nothing more can be left out. At most f replicas misbehave.
  */
 public final class FaultPlans {
     private static final int FAULTS_MAX = 16;
@@ -67,26 +67,26 @@ public final class FaultPlans {
                         .with(plan));
     }
 
-    /** Leaves out lies of replicas beyond f. */
+    /** Leaves out behaviours of replicas beyond f. */
     private FaultPlan withinBudget(List<Fault> drawn) {
         int f = new GroupSize(replicas).f();
-        TreeSet<Integer> liars = new TreeSet<>();
+        TreeSet<Integer> byzantine = new TreeSet<>();
         List<Fault> kept = new ArrayList<>();
         for (Fault fault : drawn) {
-            int liar = liar(fault);
-            boolean fits = liar < 0 || liars.contains(liar) || liars.size() < f;
+            int faulty = faulty(fault);
+            boolean fits = faulty < 0 || byzantine.contains(faulty) || byzantine.size() < f;
             if (fits) {
                 kept.add(fault);
             }
-            if (fits && liar >= 0) {
-                liars.add(liar);
+            if (fits && faulty >= 0) {
+                byzantine.add(faulty);
             }
         }
         return new FaultPlan(kept);
     }
 
-    /** The seat that lies, or -1. */
-    private static int liar(Fault fault) {
+    /** The seat that misbehaves, or -1. */
+    private static int faulty(Fault fault) {
         if (fault instanceof Fault.Byzantine byzantine) {
             return byzantine.seat();
         }

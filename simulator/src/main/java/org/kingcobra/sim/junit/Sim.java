@@ -114,17 +114,18 @@ public final class Sim {
 
     /** What is run in place of what the default generator has drawn. */
     Scenario adapt(Scenario drawn) {
-        int liars = byzantineClients.size();
-        int clients = size.map(Size::clients).orElse(Math.max(drawn.load().clients(), liars + 1));
+        int byzantine = byzantineClients.size();
+        int clients = size.map(Size::clients).orElse(Math.max(drawn.load().clients(), byzantine + 1));
         checkArgument(
-                liars < clients,
+                byzantine < clients,
                 "expected at most %s Byzantine clients of clients(%s, ...), so that one is honest, got %s",
                 clients - 1,
                 clients,
-                liars);
+                byzantine);
         List<Fault> faults = new ArrayList<>();
-        for (int liar = 0; liar < liars; liar++) {
-            faults.add(new Fault.ClientFault(clients - liars + liar, TimeSpan.ever(), byzantineClients.get(liar)));
+        for (int faulty = 0; faulty < byzantine; faulty++) {
+            faults.add(
+                    new Fault.ClientFault(clients - byzantine + faulty, TimeSpan.ever(), byzantineClients.get(faulty)));
         }
         plan.orElse(drawn.plan()).faults().stream()
                 .filter(fault -> plan.isPresent() || kinds.contains(fault.kind()))

@@ -55,11 +55,11 @@ record TestedWorkload(Workload own, List<Workload> copies, int comparedEvery) im
                 ? List.of(session)
                 : copies.stream().map(workload -> workload.begin(setting)).toList();
         return new Session() {
-            private int lives;
+            private int incarnations;
 
             @Override
             public List<Mount> mounts() {
-                return others.get(lives++ % others.size()).mounts();
+                return others.get(incarnations++ % others.size()).mounts();
             }
 
             @Override

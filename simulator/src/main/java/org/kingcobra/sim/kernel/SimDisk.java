@@ -30,7 +30,7 @@ public final class SimDisk implements Storage {
     private static final String PAGES = "pages-";
 
     /** What was written when a sync was asked for. */
-    private record Content(long life, long number, SortedMap<String, ByteString> files) {}
+    private record Content(long run, long number, SortedMap<String, ByteString> files) {}
 
     /** Files whose names begin alike. */
     private static final class Kind {
@@ -59,7 +59,7 @@ public final class SimDisk implements Storage {
     private long failures;
     private long refusals;
     private long delays;
-    private long life;
+    private long run;
     private long asked;
     private long syncedNext;
     private long busyUntilMicros;
@@ -121,7 +121,7 @@ public final class SimDisk implements Storage {
 
     /** Makes safe what was written so far, and says so later; never, if there is a crash before. A failing disk is asked again. */
     public void sync(Runnable confirmed) {
-        Content content = new Content(life, asked++, new TreeMap<>(written));
+        Content content = new Content(run, asked++, new TreeMap<>(written));
         long micros = SYNC_LEAST_MICROS + random.exponential(SYNC_MEAN_MICROS);
         delays += slow ? 1 : 0;
         busyUntilMicros = Math.max(busyUntilMicros, queue.nowMicros() + (slow ? micros * SLOWER : micros));
@@ -129,7 +129,7 @@ public final class SimDisk implements Storage {
     }
 
     private void confirm(Content content, Runnable confirmed) {
-        if (content.life != life) {
+        if (content.run != run) {
             return;
         }
         if (failing) {
@@ -222,19 +222,19 @@ public final class SimDisk implements Storage {
 
     /** The process dies: nothing is confirmed any more. What is left is told by one of the following. */
     public void halt() {
-        life++;
+        run++;
     }
 
     /** The process dies: exactly what was synced is left. */
     public void crash() {
-        life++;
+        run++;
         written = new TreeMap<>(synced);
         foundAllSynced = true;
     }
 
     /** The process dies, and nothing else: all that was written is left, and as safe as it was. */
     public void keepAll() {
-        life++;
+        run++;
         foundAllSynced = written.equals(synced);
     }
 
@@ -248,7 +248,7 @@ public final class SimDisk implements Storage {
      * were deleted some are back.
      */
     public void tear() {
-        life++;
+        run++;
         TreeMap<String, ByteString> left = new TreeMap<>();
         for (String file : allFiles()) {
             ByteString safe = synced.getOrDefault(file, ByteString.EMPTY);
@@ -312,7 +312,7 @@ public final class SimDisk implements Storage {
 
     /** The process dies, and everything is gone. */
     public void loseAll() {
-        life++;
+        run++;
         settle(new TreeMap<>());
     }
 

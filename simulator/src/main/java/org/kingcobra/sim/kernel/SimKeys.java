@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Signatures for simulations, a thousand times as fast as real ones: whoever holds an {@link Identity} can sign with it, nobody
+ * Signatures for simulations, a thousand times as fast as real ones: the holder of an {@link Identity} can sign with it, nobody
  * else can, and everybody can verify. That they cannot be forged rests on no program looking at another's secret, which the
  * simulated programs have no way to do.
  */

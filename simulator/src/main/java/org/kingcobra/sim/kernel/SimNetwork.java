@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * clogged link. What happens to it is drawn from the network's own stream.
  */
 public final class SimNetwork<M> {
-    /** Whoever can be sent something. */
+    /** A node that can be sent something. */
     @FunctionalInterface
     public interface Receiver<M> {
         void receive(int from, M message);
@@ -77,7 +77,7 @@ public final class SimNetwork<M> {
         boolean reaches(int from, int to);
     }
 
-    /** Whoever sits between a node and its links: hears first what comes to it, and says what leaves it. */
+    /** What sits between a node and its links: hears first what comes to it, and says what leaves it. */
     public interface Tap<M> {
         /** Something came; {@link #handTo} brings it to the node behind. */
         void receive(int from, M message);
@@ -86,7 +86,7 @@ public final class SimNetwork<M> {
         void send(int to, M message);
     }
 
-    /** Sees every message that is on its way, whoever has sent it, and what becomes of one that a link changes. */
+    /** Sees every message that is on its way, from any sender, and what becomes of one that a link changes. */
     @FunctionalInterface
     public interface Wire<M> {
         void passes(int from, int to, M message);
@@ -199,7 +199,7 @@ public final class SimNetwork<M> {
         taps.get(from).send(to, message);
     }
 
-    /** Sends, past whoever taps the sender. */
+    /** Sends, past the tap of the sender. */
     public void transmit(int from, int to, M message) {
         wire.passes(from, to, message);
         if (!reachability.reaches(from, to) || happens(policy.lossPpm)) {
@@ -240,7 +240,7 @@ public final class SimNetwork<M> {
         queue.after(delayMicros, () -> taps.get(to).receive(from, message));
     }
 
-    /** Brings a message to a node, past links and whoever taps it. */
+    /** Brings a message to a node, past links and its tap. */
     public void handTo(int from, int to, M message) {
         receivers.get(to).receive(from, message);
     }

@@ -31,9 +31,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.byzantine.ByzantineReplica;
+import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
 import org.kingcobra.sim.byzantine.FalseAnswer;
-import org.kingcobra.sim.byzantine.Liar;
-import org.kingcobra.sim.byzantine.Place;
 import org.kingcobra.sim.byzantine.Plot;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.kernel.RandomStream;
@@ -96,14 +96,14 @@ public final class FaultyReplicas implements AutoCloseable {
     /** The replica behaves like this from now on, whatever else it does already. */
     public void begin(int replica, Behaviour behaviour) {
         FaultySeat seat = seats.computeIfAbsent(replica, FaultySeat::new);
-        onThread(() -> seat.liar.begin(behaviour));
+        onThread(() -> seat.faulty.begin(behaviour));
     }
 
     /** It does not behave like this any more. */
     public void end(int replica, Behaviour behaviour) {
         FaultySeat seat = seats.get(replica);
         if (seat != null) {
-            onThread(() -> seat.liar.end(behaviour));
+            onThread(() -> seat.faulty.end(behaviour));
         }
     }
 
@@ -153,7 +153,7 @@ public final class FaultyReplicas implements AutoCloseable {
         public void request(int to, ByteString envelope) {
             FaultySeat receiver = seats.get(to);
             if (receiver != null) {
-                onThread(() -> receiver.liar.requested(identities.size(), envelope));
+                onThread(() -> receiver.faulty.requested(identities.size(), envelope));
             }
             direct.request(to, envelope);
         }
@@ -172,7 +172,7 @@ public final class FaultyReplicas implements AutoCloseable {
     /** What a faulty replica has at hand. */
     private final class FaultySeat implements Place {
         private final int seat;
-        private final Liar liar;
+        private final ByzantineReplica faulty;
         private final RandomStream chance;
         private @Nullable Tapped links;
         private @Nullable Consumer<SignedReply> client;
@@ -181,15 +181,15 @@ public final class FaultyReplicas implements AutoCloseable {
         FaultySeat(int seat) {
             this.seat = seat;
             this.chance = RandomStream.named(random.nextLong(), "seat " + seat);
-            this.liar = new Liar(this);
+            this.faulty = new ByzantineReplica(this);
         }
 
         void says(Tapped through, int to, Links.Topic topic, ByteString message) {
             links = through;
             if (topic == Links.Topic.ORDER) {
-                MessageCodec.decode(message).ifPresent(honest -> liar.send(to, honest));
+                MessageCodec.decode(message).ifPresent(honest -> faulty.send(to, honest));
             } else {
-                TransferCodec.decode(message).ifPresent(honest -> liar.send(to, honest));
+                TransferCodec.decode(message).ifPresent(honest -> faulty.send(to, honest));
             }
         }
 
@@ -198,10 +198,10 @@ public final class FaultyReplicas implements AutoCloseable {
             boolean isForAll = true;
             if (topic == Links.Topic.ORDER) {
                 isForAll = MessageCodec.decode(message)
-                        .filter(told -> liar.heard(from, told))
+                        .filter(told -> faulty.heard(from, told))
                         .isPresent();
             } else {
-                TransferCodec.decode(message).ifPresent(told -> liar.heard(from, told));
+                TransferCodec.decode(message).ifPresent(told -> faulty.heard(from, told));
             }
             if (isForAll) {
                 through.direct.send(from, seat, topic, message);
@@ -210,7 +210,7 @@ public final class FaultyReplicas implements AutoCloseable {
 
         void answers(SignedReply honest, Consumer<SignedReply> to) {
             client = to;
-            liar.answer(identities.size(), honest);
+            faulty.answer(identities.size(), honest);
         }
 
         @Override
@@ -310,7 +310,7 @@ public final class FaultyReplicas implements AutoCloseable {
         }
 
         @Override
-        public void lied(Behaviour behaviour) {
+        public void misbehaved(Behaviour behaviour) {
             synchronized (acted) {
                 acted.merge(behaviour, 1L, Math::addExact);
             }

@@ -24,7 +24,7 @@ public final class HtmlTimeline {
             table { border-collapse: collapse; width: 100%; table-layout: fixed; }
             th { position: sticky; top: 0; background: var(--head); text-align: left; padding: 6px 8px; font-weight: 600;
               border-bottom: 2px solid var(--faint); }
-            th.liar::after { content: " Byzantine"; color: var(--violate); font-weight: 400; }
+            th.faulty::after { content: " Byzantine"; color: var(--violate); font-weight: 400; }
             th.time, td.time { width: 92px; position: sticky; left: 0; background: var(--head); }
             th.time { z-index: 1; }
             td { padding: 1px 8px; border-left: 1px solid var(--faint); vertical-align: top; overflow-wrap: anywhere; }
@@ -122,7 +122,7 @@ public final class HtmlTimeline {
     private void heads() {
         page.append("<thead><tr><th class=\"time\">time</th>");
         for (int node = 0; node < timeline.nodes(); node++) {
-            page.append(bands.isByzantine(node) ? "<th class=\"liar\">" : "<th>")
+            page.append(bands.isByzantine(node) ? "<th class=\"faulty\">" : "<th>")
                     .append(Names.node(node, report.scenario().replicas()))
                     .append("</th>");
         }

@@ -78,7 +78,7 @@ public final class Timeline implements Observer {
         }
     }
 
-    /** What a liar made of its words: only who hears it can tell. */
+    /** What a faulty replica made of its words: only who hears it can tell. */
     @Override
     public void heardFromFaulty(long atMicros, int seat, int from, SimMessage message) {
         sent(atMicros, from, seat, message);
@@ -168,7 +168,7 @@ public final class Timeline implements Observer {
 
     @Override
     public void diverged(long atMicros, int seat, long sequence) {
-        add(atMicros, seat, Kind.DIFFERS, "finds that a quorum has come to another state after " + sequence);
+        add(atMicros, seat, Kind.DIFFERS, "finds that it has diverged from a quorum after " + sequence);
     }
 
     @Override

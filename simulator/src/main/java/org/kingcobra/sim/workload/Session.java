@@ -10,7 +10,7 @@ import org.kingcobra.sim.kernel.RandomStream;
 
 /** A workload in one run. */
 public interface Session {
-    /** The services; every life of every replica makes its own from these. */
+    /** The services; every incarnation of every replica makes its own from these. */
     List<Mount> mounts();
 
     /**

@@ -20,13 +20,14 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimKeys;
 
-/** The place of a liar that is alone: a group with keys and nobody in it; what it sends of itself is written down. */
+/** The place of a faulty replica that is alone: a group with keys and nobody in it; what it sends of itself is written down. */
 final class Alone implements Place {
-    static final int LIAR = 0;
+    static final int FAULTY = 0;
     static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 16, 200_000, 50_000, 500_000);
 
     private final RandomStream random;
@@ -52,7 +53,7 @@ final class Alone implements Place {
         return membership.sign(seat, identities.get(seat), kind, slot, digest);
     }
 
-    /** Of all that are not the liar. */
+    /** Of all that are not the faulty replica. */
     Certificate certificate(SignedKind kind, Slot slot, Digest digest) {
         return Certificate.of(IntStream.range(1, identities.size())
                 .mapToObj(seat -> vote(seat, kind, slot, digest))
@@ -61,7 +62,7 @@ final class Alone implements Place {
 
     @Override
     public int seat() {
-        return LIAR;
+        return FAULTY;
     }
 
     @Override
@@ -81,7 +82,7 @@ final class Alone implements Place {
 
     @Override
     public Identity identity() {
-        return identities.get(LIAR);
+        return identities.get(FAULTY);
     }
 
     @Override
@@ -121,7 +122,7 @@ final class Alone implements Place {
     }
 
     @Override
-    public void lied(Behaviour behaviour) {
+    public void misbehaved(Behaviour behaviour) {
         told.add(behaviour);
     }
 

@@ -13,8 +13,8 @@ class BehaviourTest {
     @EnumSource(Behaviour.class)
     void aGroupOfFourSurvivesALeaderThatBehavesLikeThis(Behaviour behaviour) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage.of(seed, 4).lies(0, behaviour).survives();
-            Stage.of(seed, 4).rough().lies(0, behaviour).survives();
+            Stage.of(seed, 4).behaviours(0, behaviour).survives();
+            Stage.of(seed, 4).rough().behaviours(0, behaviour).survives();
         }
     }
 
@@ -22,7 +22,7 @@ class BehaviourTest {
     @EnumSource(Behaviour.class)
     void aGroupOfFourSurvivesAFollowerThatBehavesLikeThis(Behaviour behaviour) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage.of(seed, 4).rough().lies(2, behaviour).survives();
+            Stage.of(seed, 4).rough().behaviours(2, behaviour).survives();
         }
     }
 }

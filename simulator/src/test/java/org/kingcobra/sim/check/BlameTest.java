@@ -14,7 +14,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
 
-/** I11: whom a client must blame. The liar's signature counts; that of one of four says nothing of the truth. */
+/** I11: whom a client must blame. The faulty replica's signature counts; that of one of four says nothing of the truth. */
 class BlameTest {
     private static final int CLIENT = 4;
 
@@ -69,7 +69,7 @@ class BlameTest {
 
     @Test
     void whoContradictsItsBatchBeforeOrAfterTheAnswerIsBelievedMustBeBlamed() {
-        tell(Told.LIAR, 1, "lie");
+        tell(Told.FAULTY, 1, "false");
         tell(0, 1, "truth");
         tell(1, 1, "truth");
         believe();
@@ -81,8 +81,8 @@ class BlameTest {
         tell(0, 1, "truth");
         tell(1, 1, "truth");
         believe();
-        tell(Told.LIAR, 1, "lie");
-        blame(Told.LIAR);
+        tell(Told.FAULTY, 1, "false");
+        blame(Told.FAULTY);
         expectOwed(false);
     }
 
@@ -90,7 +90,7 @@ class BlameTest {
     void nobodyNeedBeBlamedForAnAnswerThatNobodyBelieves() {
         tell(0, 1, "truth");
         tell(1, 1, "truth");
-        tell(Told.LIAR, 1, "lie");
+        tell(Told.FAULTY, 1, "false");
         expectOwed(false);
     }
 
@@ -98,9 +98,9 @@ class BlameTest {
     void whatIsNotSignedOrNotOfTheBatchOrNotContradictedByEnoughProvesNothing() {
         tell(0, 1, "truth");
         believe();
-        tell(Told.LIAR, 1, "lie");
+        tell(Told.FAULTY, 1, "false");
         tell(1, 2, "truth of another batch");
-        tell(1, reply(Told.LIAR, 1, "truth"));
+        tell(1, reply(Told.FAULTY, 1, "truth"));
         expectOwed(false);
         tell(1, 1, "truth");
         expectOwed(true);

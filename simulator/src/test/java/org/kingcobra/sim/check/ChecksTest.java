@@ -80,9 +80,9 @@ class ChecksTest {
     }
 
     @Test
-    void whatALiarExecutesIsNobodysBusiness() {
+    void whatAFaultyReplicaExecutesIsNobodysBusiness() {
         ByteString one = told.signed(told.alice, 1, 1);
-        told.execute(Told.LIAR, told.signed(told.bob, 1, 1));
+        told.execute(Told.FAULTY, told.signed(told.bob, 1, 1));
         told.execute(0, one);
         told.execute(1, one);
         told.execute(2, one);
@@ -183,7 +183,7 @@ class ChecksTest {
 
     @Test
     void evidenceThatDoesNotVerifyIsFound() {
-        Vote one = told.vote(Told.LIAR, SignedKind.WRITE, "a");
+        Vote one = told.vote(Told.FAULTY, SignedKind.WRITE, "a");
         told.checks.reported(1, 0, new Evidence.Equivocation(one, one));
         told.expect("I10");
     }
@@ -192,15 +192,15 @@ class ChecksTest {
     void whoProposesWhatAClientSignedIsNoForger() {
         Batch batch = Batch.of(List.of(told.signed(told.alice, 1, 1)));
         Vote proposal = told.membership.sign(
-                Told.LIAR, told.replicas.get(Told.LIAR), SignedKind.PROPOSE, Told.SLOT, batch.digest());
+                Told.FAULTY, told.replicas.get(Told.FAULTY), SignedKind.PROPOSE, Told.SLOT, batch.digest());
         told.checks.reported(1, 0, new Evidence.ForgedEnvelope(proposal, batch, 0));
         assertEquals(Set.of("I10"), Told.ids(told.checks.violations()));
     }
 
     @Test
-    void evidenceAgainstTheLiarIsWelcome() {
-        Vote one = told.vote(Told.LIAR, SignedKind.WRITE, "a");
-        told.checks.reported(1, 0, new Evidence.Equivocation(one, told.vote(Told.LIAR, SignedKind.WRITE, "b")));
+    void evidenceAgainstTheFaultyReplicaIsWelcome() {
+        Vote one = told.vote(Told.FAULTY, SignedKind.WRITE, "a");
+        told.checks.reported(1, 0, new Evidence.Equivocation(one, told.vote(Told.FAULTY, SignedKind.WRITE, "b")));
         told.expect();
     }
 
@@ -211,8 +211,8 @@ class ChecksTest {
     }
 
     @Test
-    void aClientMayHoldProofAgainstTheLiarAndSuspectAnybody() {
-        told.checks.blamed(1, 4, blame(Told.LIAR, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
+    void aClientMayHoldProofAgainstTheFaultyReplicaAndSuspectAnybody() {
+        told.checks.blamed(1, 4, blame(Told.FAULTY, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH));
         told.checks.blamed(1, 4, blame(0, ReplicaFault.Kind.LEFT_OUT_A_BATCH));
         told.expect();
     }
@@ -230,7 +230,7 @@ class ChecksTest {
         told.checks.held(1, 1, new ResourceUsage(0, 21, 0));
         told.checks.held(1, 2, new ResourceUsage(0, 0, 9));
         assertEquals(3, told.checks.violations().size());
-        told.checks.held(1, Told.LIAR, new ResourceUsage(1_000, 1_000, 1_000));
+        told.checks.held(1, Told.FAULTY, new ResourceUsage(1_000, 1_000, 1_000));
         assertEquals(3, told.checks.violations().size());
     }
 
@@ -252,7 +252,7 @@ class ChecksTest {
 
     @Test
     void whatSomebodyKeepsWhoHasForgottenItsVotesIsBoundedToo() {
-        told.forgetful.add(0);
+        told.amnesiac.add(0);
         told.checks.held(1, 0, new ResourceUsage(17, 0, 0));
         told.expect("I13");
     }
@@ -270,8 +270,8 @@ class ChecksTest {
 
     @Test
     void whoSuspectsACorrectReplicaIsFound() {
-        told.checks.suspected(1, 0, Told.LIAR, "lies");
-        told.checks.suspected(1, Told.LIAR, 0, "says so");
+        told.checks.suspected(1, 0, Told.FAULTY, "misbehaves");
+        told.checks.suspected(1, Told.FAULTY, 0, "says so");
         told.expect();
         told.checks.suspected(2, 0, 1, "gave a false piece");
         told.expect("I10");
@@ -279,7 +279,7 @@ class ChecksTest {
 
     @Test
     void whoHasForgottenItsVotesIsAccusedNoMoreThanOthersUnlessItDoesNotKnow() {
-        told.forgetful.add(1);
+        told.amnesiac.add(1);
         told.deceived.add(1);
         told.checks.suspected(1, 0, 1, "says so");
         told.expect();

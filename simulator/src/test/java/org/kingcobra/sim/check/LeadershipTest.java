@@ -93,7 +93,7 @@ class LeadershipTest {
         told.checks.arrived(1, told.signed(told.alice, 1, 1));
         told.nowMicros += TIMEOUT;
         stop(1, 1);
-        stop(2, 1); // the last seat lies, and may have asked for anything
+        stop(2, 1); // the last seat misbehaves, and may have asked for anything
         expect();
     }
 
@@ -105,12 +105,12 @@ class LeadershipTest {
     }
 
     @Test
-    void aLeaderThatLiesMayBeLeftAtAnyTime() {
+    void aFaultyLeaderMayBeLeftAtAnyTime() {
         told.checks.arrived(1, told.signed(told.alice, 1, 1));
         told.nowMicros += TIMEOUT;
-        stop(1, Told.LIAR);
+        stop(1, Told.FAULTY);
         told.nowMicros += 1;
-        stop(1, Told.LIAR + 1);
+        stop(1, Told.FAULTY + 1);
         expect();
     }
 
@@ -159,7 +159,7 @@ class LeadershipTest {
     void aBatchHasOneVerdictAtASequence() {
         judge(0, Verdict.VALID);
         judge(1, Verdict.VALID);
-        judge(Told.LIAR, Verdict.INVALID);
+        judge(Told.FAULTY, Verdict.INVALID);
         expect();
         judge(2, Verdict.INVALID);
         expect("I18 at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");

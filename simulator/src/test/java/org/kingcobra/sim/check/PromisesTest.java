@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.model.Digest;
 
-/** I15: four replicas say things by hand, the last of them a liar. */
+/** I15: four replicas say things by hand, the last of them a faulty replica. */
 class PromisesTest {
     private final Told told = new Told();
 
@@ -55,16 +55,16 @@ class PromisesTest {
     }
 
     private void begin(int seat, LogRecord... records) {
-        Incarnation life =
+        Incarnation incarnation =
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of(records));
-        told.checks.began(told.nowMicros, seat, life);
+        told.checks.began(told.nowMicros, seat, incarnation);
     }
 
-    /** Another life, which knows that it has forgotten. */
+    /** Another incarnation, which knows that it has forgotten. */
     private void beginAnew(int seat) {
-        Incarnation life = new Incarnation(
+        Incarnation incarnation = new Incarnation(
                 Digest.of(ByteString.EMPTY), Roster.genesis(4), Optional.empty(), Optional.empty(), List.of());
-        told.checks.began(told.nowMicros, seat, life);
+        told.checks.began(told.nowMicros, seat, incarnation);
     }
 
     private void checkpoint(int seat, long sequence) {
@@ -104,16 +104,16 @@ class PromisesTest {
     }
 
     @Test
-    void whatLiarsSignIsTheirBusiness() {
-        say(write(Told.LIAR, 0, "a"), write(Told.LIAR, 0, "b"));
-        stop(Told.LIAR, 1);
-        say(accept(Told.LIAR, 0, "c"));
+    void whatFaultyReplicasSignIsTheirBusiness() {
+        say(write(Told.FAULTY, 0, "a"), write(Told.FAULTY, 0, "b"));
+        stop(Told.FAULTY, 1);
+        say(accept(Told.FAULTY, 0, "c"));
         expectNothing();
     }
 
     @Test
     void whoKnowsThatItHasForgottenKeepsThePromisesOfAllItsRuns() {
-        told.forgetful.add(0);
+        told.amnesiac.add(0);
         say(write(0, 0, "a"));
         beginAnew(0);
         say(write(0, 0, "b"));
@@ -125,10 +125,10 @@ class PromisesTest {
         checkpoint(0, 2);
         begin(0, decided(1), decided(2));
         checkpoint(1, 2);
-        told.forgetful.add(1);
+        told.amnesiac.add(1);
         beginAnew(1);
-        checkpoint(Told.LIAR, 2);
-        begin(Told.LIAR);
+        checkpoint(Told.FAULTY, 2);
+        begin(Told.FAULTY);
         expectNothing();
         checkpoint(0, 4);
         begin(0, decided(1), decided(2), decided(4));
@@ -137,7 +137,7 @@ class PromisesTest {
 
     @Test
     void whoseDiskHasForgottenAnEarlierRunKeepsThePromisesOfThisOne() {
-        told.forgetful.add(0);
+        told.amnesiac.add(0);
         told.deceived.add(0);
         say(write(0, 0, "a"));
         begin(0);
@@ -149,13 +149,13 @@ class PromisesTest {
 
     @Test
     void whoHasForgottenItsVotesStillNeedsAQuorumOfOthers() {
-        told.forgetful.add(0);
+        told.amnesiac.add(0);
         say(write(0, 0, "a"), accept(0, 0, "a"));
         expectOnly("knows of fewer than a quorum who wrote that");
     }
 
     @Test
-    void anAcceptRestsOnAQuorumThatMayIncludeLiars() {
+    void anAcceptRestsOnAQuorumThatMayIncludeFaultyReplicas() {
         say(write(0, 0, "a"), write(1, 0, "a"), accept(0, 0, "a"));
         expectNothing();
         say(write(0, 1, "a"), accept(0, 1, "a"));
@@ -190,11 +190,11 @@ class PromisesTest {
     }
 
     @Test
-    void whoseDiskHasKeptEverythingBeginsNoOtherLife() {
+    void whoseDiskHasKeptEverythingBeginsNoOtherIncarnation() {
         begin(0);
         expectNothing();
         beginAnew(0);
-        expectOnly("it takes itself for forgetful, and its disk has kept everything");
+        expectOnly("it takes itself for amnesiac, and its disk has kept everything");
     }
 
     @Test
@@ -218,21 +218,21 @@ class PromisesTest {
     void whatLiesBelowTheStateNeedsNoRecord() {
         say(write(0, 0, "a"));
         Certificate checkpoint = Certificate.of(List.of(vote(1, SignedKind.CHECKPOINT, 0, 1, "state")));
-        Incarnation life =
+        Incarnation incarnation =
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.of(checkpoint), List.of());
-        told.checks.began(told.nowMicros, 0, life);
+        told.checks.began(told.nowMicros, 0, incarnation);
         expectNothing();
     }
 
     @Test
-    void whatAnEarlierLifeSaidNeedsNoRecordOfTheNextOne() {
+    void whatAnEarlierIncarnationSaidNeedsNoRecordOfTheNextOne() {
         say(write(0, 0, "a"));
         Incarnation next = Incarnation.amnesiac(4, Digest.hasher().add(1).digest());
-        told.forgetful.add(0);
+        told.amnesiac.add(0);
         told.checks.began(told.nowMicros, 0, next);
         told.checks.began(told.nowMicros, 0, next);
         expectNothing();
-        say(vote(0, SignedKind.WRITE, 0, 2, "in the next life"));
+        say(vote(0, SignedKind.WRITE, 0, 2, "in the next incarnation"));
         told.checks.began(told.nowMicros, 0, next);
         expectOnly("its WRITE in Slot[membership=0, regency=0, sequence=2] is not in its log");
     }
@@ -250,7 +250,7 @@ class PromisesTest {
     @Test
     void nobodyWritesAgainstWhatMayBeDecided() {
         say(write(0, 0, "a"), write(1, 0, "a"), write(2, 0, "a"), accept(0, 0, "a"));
-        say(write(2, 1, "b")); // one correct replica alone cannot have decided with a liar
+        say(write(2, 1, "b")); // one correct replica alone cannot have decided with a faulty replica
         expectNothing();
         say(accept(1, 0, "a"));
         expectOnly("another value may have been decided in regency 0");

@@ -21,31 +21,31 @@ class ReportsTest {
 
     @Test
     void whoVotesTwiceBeforeOnesEyesMustBeReported() {
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "b"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
         told.expect("I11");
     }
 
     @Test
     void whoVotesTwiceBeforeDifferentEyesNeedNotBeReported() {
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "a"));
-        hear(1, told.vote(Told.LIAR, SignedKind.WRITE, "b"));
-        hear(0, told.vote(Told.LIAR, SignedKind.ACCEPT, "b"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
+        hear(1, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.ACCEPT, "b"));
         told.expect();
     }
 
     @Test
     void whoHasCrashedMayHaveForgottenWhatItHeard() {
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "a"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
         told.checks.crashed(1, 0);
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "b"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
         told.expect();
     }
 
     @Test
     void whoVotedTwiceAndWasReportedIsSettled() {
-        Vote one = told.vote(Told.LIAR, SignedKind.ACCEPT, "a");
-        Vote other = told.vote(Told.LIAR, SignedKind.ACCEPT, "b");
+        Vote one = told.vote(Told.FAULTY, SignedKind.ACCEPT, "a");
+        Vote other = told.vote(Told.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
         hear(0, other);
         told.checks.reported(1, 0, new Evidence.Equivocation(one, other));
@@ -53,21 +53,21 @@ class ReportsTest {
     }
 
     @Test
-    void whatALiarReportsOrAnotherOneExcusesNobodyWhoHeardBoth() {
-        Vote one = told.vote(Told.LIAR, SignedKind.ACCEPT, "a");
-        Vote other = told.vote(Told.LIAR, SignedKind.ACCEPT, "b");
+    void whatAFaultyReplicaReportsOrAnotherOneExcusesNobodyWhoHeardBoth() {
+        Vote one = told.vote(Told.FAULTY, SignedKind.ACCEPT, "a");
+        Vote other = told.vote(Told.FAULTY, SignedKind.ACCEPT, "b");
         hear(0, one);
         hear(0, other);
-        told.checks.reported(1, Told.LIAR, new Evidence.Equivocation(one, other));
+        told.checks.reported(1, Told.FAULTY, new Evidence.Equivocation(one, other));
         told.checks.reported(1, 1, new Evidence.Equivocation(one, other));
         told.expect("I11");
     }
 
     @Test
     void whoHasForgottenEarlierRunsReportsWhatItHearsInThisOne() {
-        told.forgetful.add(0);
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "b"));
+        told.amnesiac.add(0);
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
         told.expect("I11");
     }
 
@@ -75,8 +75,8 @@ class ReportsTest {
     void whoHasRestartedReportsWhatItHearsFromThenOn() {
         told.checks.crashed(1, 0);
         begin(0);
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "b"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
         told.expect("I11");
     }
 
@@ -89,8 +89,8 @@ class ReportsTest {
 
     @Test
     void whoJustHeardOfItHasTimeToReport() {
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "a"));
-        hear(0, told.vote(Told.LIAR, SignedKind.WRITE, "b"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "a"));
+        hear(0, told.vote(Told.FAULTY, SignedKind.WRITE, "b"));
         assertEquals(List.of(), told.end());
     }
 
@@ -142,7 +142,7 @@ class ReportsTest {
     private void propose(int seat, ByteString envelope) {
         Batch batch = Batch.of(List.of(envelope));
         Vote vote = told.membership.sign(
-                Told.LIAR, told.replicas.get(Told.LIAR), SignedKind.PROPOSE, Told.SLOT, batch.digest());
+                Told.FAULTY, told.replicas.get(Told.FAULTY), SignedKind.PROPOSE, Told.SLOT, batch.digest());
         told.checks.heard(told.nowMicros, seat, new Message.Propose(vote, batch));
     }
 

@@ -41,10 +41,10 @@ import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimDisk;
 import org.kingcobra.sim.kernel.SimKeys;
 
-/** Four hosts of a counter, of which the last lies, and two clients; histories are told to the checks by hand. */
+/** Four hosts of a counter, of which the last misbehaves, and two clients; histories are told to the checks by hand. */
 final class Told {
-    static final int LIAR = 3;
-    static final Slot SLOT = new Slot(0, LIAR, 1);
+    static final int FAULTY = 3;
+    static final Slot SLOT = new Slot(0, FAULTY, 1);
     static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 16, 200_000, 50_000, 500_000);
 
     private final SimKeys keys = new SimKeys(RandomStream.named(1, "keys"));
@@ -79,7 +79,7 @@ final class Told {
             .mapToObj(seat -> new SimDisk(queue, RandomStream.named(seat, "disk")))
             .toList();
     private final List<ReplicatedCell<Long>> hidden = new ArrayList<>();
-    final TreeSet<Integer> forgetful = new TreeSet<>();
+    final TreeSet<Integer> amnesiac = new TreeSet<>();
     /** Of these, those that do not know. */
     final TreeSet<Integer> deceived = new TreeSet<>();
 
@@ -189,26 +189,26 @@ final class Told {
         return ids;
     }
 
-    /** A liar in the last seat, and one that has forgotten something in the seat before, once that is said. */
+    /** A faulty replica in the last seat, and one that has forgotten something in the seat before, once that is said. */
     private final class Seats implements SeatView {
         @Override
         public boolean isFaulty(int seat) {
-            return seat == LIAR || forgetful.contains(seat);
+            return seat == FAULTY || amnesiac.contains(seat);
         }
 
         @Override
         public boolean isByzantine(int seat) {
-            return seat == LIAR;
+            return seat == FAULTY;
         }
 
         @Override
         public boolean isAccountable(int seat) {
-            return seat != LIAR && !deceived.contains(seat);
+            return seat != FAULTY && !deceived.contains(seat);
         }
 
         @Override
         public Optional<Slot> regency(int seat) {
-            return Optional.of(membership.slot(LIAR, 0)); // the liar leads it
+            return Optional.of(membership.slot(FAULTY, 0)); // the faulty replica leads it
         }
 
         @Override
@@ -244,7 +244,7 @@ final class Told {
         assertEquals(Set.of(invariants), ids(violations), violations.toString());
     }
 
-    /** In the slot of which the liar leads the regency. */
+    /** In the slot of which the faulty replica leads the regency. */
     Vote vote(int seat, SignedKind kind, String value) {
         Digest digest = Digest.of(ByteString.copyFromUtf8(value));
         return membership.sign(seat, replicas.get(seat), kind, SLOT, digest);

@@ -40,7 +40,7 @@ class VoteCountsTest {
         counts.add(vote(LARGEST.n() - 1, SignedKind.WRITE, 1, "b"));
         assertEquals(Optional.empty(), counts.overruled(slot, SeatSet.NONE, LARGEST.quorum()));
         assertEquals(Optional.empty(), counts.overruled(slot, SeatSet.NONE.with(LARGEST.n() - 1), LARGEST.quorum()));
-        SeatSet liar = SeatSet.NONE.with(LARGEST.n() - 2);
-        assertEquals(Optional.of(0L), counts.overruled(slot, liar, LARGEST.quorum()));
+        SeatSet faulty = SeatSet.NONE.with(LARGEST.n() - 2);
+        assertEquals(Optional.of(0L), counts.overruled(slot, faulty, LARGEST.quorum()));
     }
 }

@@ -15,7 +15,7 @@ import org.kingcobra.sim.Simulation;
 class ShrinkerTest {
     private static final int RUNS = 2_000;
 
-    /** Fails where some replica crashes and some Byzantine seat lies, at any time. */
+    /** Fails where some replica crashes and some Byzantine seat misbehaves, at any time. */
     private static boolean fails(Scenario scenario) {
         return has(scenario, FaultKind.CRASH) && has(scenario, FaultKind.BYZANTINE);
     }

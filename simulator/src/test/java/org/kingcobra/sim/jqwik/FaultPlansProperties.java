@@ -29,14 +29,13 @@ class FaultPlansProperties {
     }
 
     @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-    void noMoreThanFReplicasLie(@ForAll("plans") FaultPlan plan) {
-        long liars = plan.faults().stream()
+    void noMoreThanFReplicasAreByzantine(@ForAll("plans") FaultPlan plan) {
+        long byzantine = plan.faults().stream()
                 .filter(fault -> fault.kind() == FaultKind.BYZANTINE || fault.kind() == FaultKind.TWINS)
-                .map(fault ->
-                        fault instanceof Fault.Byzantine byzantine ? byzantine.seat() : ((Fault.Twins) fault).seat())
+                .map(fault -> fault instanceof Fault.Byzantine one ? one.seat() : ((Fault.Twins) fault).seat())
                 .distinct()
                 .count();
-        assertTrue(liars <= 2, plan::toString);
+        assertTrue(byzantine <= 2, plan::toString);
     }
 
     @Example

@@ -30,14 +30,14 @@ class AgreementScenariosTest {
     @Attack("S9")
     void anEquivocatingLeaderIsConvictedAndDividesNobody() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage.of(seed, 4).lies(0, Behaviour.EQUIVOCATOR).survives().convicts(0);
+            Stage.of(seed, 4).behaviours(0, Behaviour.EQUIVOCATOR).survives().convicts(0);
         }
     }
 
     @Test
     @Attack("S9")
     void whoGotTheOtherProposalBeforeAPartitionExecutesWhatTheNextLeaderDecides() {
-        Stage stage = Stage.of(1, 4).lies(0, Behaviour.SILENT);
+        Stage stage = Stage.of(1, 4).behaviours(0, Behaviour.SILENT);
         ByteString first = stage.rogues().envelope(0, 1, "to the first");
         ByteString second = stage.rogues().envelope(0, 1, "to the second");
         Slot slot = stage.slot(0, 1);
@@ -62,15 +62,15 @@ class AgreementScenariosTest {
     /** The test of the test: what more than f can do is seen, and convicts them. */
     @Test
     void moreThanFThatConspireDivideTheOthersAndThatIsSeen() {
-        Stage stage = Stage.of(1, 4).lies(0, Behaviour.SILENT).lies(1, Behaviour.SILENT);
+        Stage stage = Stage.of(1, 4).behaviours(0, Behaviour.SILENT).behaviours(1, Behaviour.SILENT);
         Slot slot = stage.slot(0, 1);
         for (int victim = 2; victim < 4; victim++) {
             int to = victim;
             ByteString envelope = stage.rogues().envelope(0, 1, "to " + victim);
             stage.at(100, () -> stage.say(0, to, proposal(stage, slot, envelope)));
-            for (int liar = 0; liar < 2; liar++) {
+            for (int faulty = 0; faulty < 2; faulty++) {
                 for (SignedKind kind : List.of(SignedKind.WRITE, SignedKind.ACCEPT)) {
-                    int from = liar;
+                    int from = faulty;
                     stage.at(1_000, () -> stage.say(from, to, cast(stage, from, kind, slot, envelope)));
                 }
             }
@@ -95,10 +95,10 @@ class AgreementScenariosTest {
         for (int victim = 0; victim < 4; victim++) {
             for (long at = 1_000; at < 12_000; at += 2_000) {
                 Stage.of(victim, 4)
-                        .lies(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_STOP_DATA)
+                        .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_STOP_DATA)
                         .cutOff(victim, at, at + 700_000)
                         .survives()
-                        .lied(Behaviour.EQUIVOCATOR);
+                        .misbehaved(Behaviour.EQUIVOCATOR);
             }
         }
     }
@@ -110,18 +110,18 @@ class AgreementScenariosTest {
         long inSyncs = 0;
         for (int seed = 0; seed < 2 * SEEDS; seed++) {
             Stage few = Stage.of(seed, 4)
-                    .lies(2, Behaviour.FALSE_STOP_DATA, Behaviour.DOUBLE_VOTER)
+                    .behaviours(2, Behaviour.FALSE_STOP_DATA, Behaviour.DOUBLE_VOTER)
                     .cutOff(0, 4_000, 600_000)
                     .survives();
-            inStopDatas += few.lies()
+            inStopDatas += few.behaviours()
                     .count(2, message -> message instanceof Message.StopData said && isFalse(few, said.data()));
             Stage many = Stage.of(seed + 100, 7)
                     .rough()
-                    .lies(0, Behaviour.FALSE_STOP_DATA, Behaviour.SLOW_LEADER)
-                    .lies(1, Behaviour.FALSE_SYNC, Behaviour.FALSE_STOP_DATA)
+                    .behaviours(0, Behaviour.FALSE_STOP_DATA, Behaviour.SLOW_LEADER)
+                    .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.FALSE_STOP_DATA)
                     .cutOff(0, 5_000, 600_000)
                     .survives();
-            inSyncs += many.lies()
+            inSyncs += many.behaviours()
                     .count(
                             1,
                             message -> message instanceof Message.Sync sync
@@ -150,10 +150,10 @@ class AgreementScenariosTest {
         for (int seed = 0; seed < 2 * SEEDS; seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
             Stage stage = Stage.of(seed, 4)
-                    .lies(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)
+                    .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)
                     .cutOff(0, 5_000, 400_000)
                     .survives();
-            stage.lies()
+            stage.behaviours()
                     .count(
                             1,
                             message -> message instanceof Message.Sync sync
@@ -168,7 +168,7 @@ class AgreementScenariosTest {
     @Attack("S9")
     void whoVotesForTwoValuesIsConvicted() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage.of(seed, 4).lies(2, Behaviour.DOUBLE_VOTER).survives().convicts(2);
+            Stage.of(seed, 4).behaviours(2, Behaviour.DOUBLE_VOTER).survives().convicts(2);
         }
     }
 
@@ -176,8 +176,10 @@ class AgreementScenariosTest {
     @Attack("S1")
     void trueVotesUnderFalseNamesConvictNobodyAndCountForNothing() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage stage =
-                    Stage.of(seed, 4).lies(1, Behaviour.IMPERSONATOR).survives().lied(Behaviour.IMPERSONATOR);
+            Stage stage = Stage.of(seed, 4)
+                    .behaviours(1, Behaviour.IMPERSONATOR)
+                    .survives()
+                    .misbehaved(Behaviour.IMPERSONATOR);
             assertTrue(stage.accused().isEmpty(), "nobody has signed two values");
         }
     }
@@ -186,18 +188,21 @@ class AgreementScenariosTest {
     @Attack("S3")
     void aVoteWhoseSignatureIsInvalidForSomeDividesNobody() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage.of(seed, 4).lies(0, Behaviour.INVALID_SIGNATURES).survives().lied(Behaviour.INVALID_SIGNATURES);
+            Stage.of(seed, 4)
+                    .behaviours(0, Behaviour.INVALID_SIGNATURES)
+                    .survives()
+                    .misbehaved(Behaviour.INVALID_SIGNATURES);
             Stage.of(seed, 4)
                     .rough()
-                    .lies(3, Behaviour.INVALID_SIGNATURES)
+                    .behaviours(3, Behaviour.INVALID_SIGNATURES)
                     .survives()
-                    .lied(Behaviour.INVALID_SIGNATURES);
+                    .misbehaved(Behaviour.INVALID_SIGNATURES);
         }
         SimReport withRealKeys = Simulation.run(Scenario.parse(
                 "v1:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:1.10.3.20000:2000000:within.ED25519:"
                         + "byz,0,0-ever,INVALID_SIGNATURES"));
         assertEquals(List.of(), withRealKeys.violations());
-        assertTrue(withRealKeys.lies().containsKey(Behaviour.INVALID_SIGNATURES));
+        assertTrue(withRealKeys.behaviours().containsKey(Behaviour.INVALID_SIGNATURES));
     }
 
     @Test
@@ -206,18 +211,18 @@ class AgreementScenariosTest {
         int convicted = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 7)
-                    .lies(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC)
-                    .lies(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_STOP_DATA)
+                    .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC)
+                    .behaviours(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_STOP_DATA)
                     .survives();
             convicted += stage.accused().contains(0) ? 1 : 0;
         }
-        assertTrue(convicted > SEEDS / 2, "who lies is mostly heard to lie by somebody, got " + convicted);
+        assertTrue(convicted > SEEDS / 2, "expected the faulty replica to be reported in most runs, got " + convicted);
         Stage.of(1, 10)
                 .rough()
-                .lies(0, Behaviour.EQUIVOCATOR)
-                .lies(1, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER)
-                .lies(2, Behaviour.FORGER, Behaviour.FALSE_STOP_DATA)
+                .behaviours(0, Behaviour.EQUIVOCATOR)
+                .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER)
+                .behaviours(2, Behaviour.FORGER, Behaviour.FALSE_STOP_DATA)
                 .survives()
-                .lied(Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER);
+                .misbehaved(Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER);
     }
 }

@@ -30,8 +30,10 @@ class ForgeryScenariosTest {
     @Attack({"E1", "S1", "L2"})
     void anOperationThatNoClientSignedIsExecutedByNobodyAndConvictsTheLeaderThatProposedIt() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage stage = Stage.of(seed, 4).lies(0, Behaviour.FORGER).survives().convicts(0);
-            assertTrue(stage.lies().evidence().stream().anyMatch(found -> found instanceof Evidence.ForgedEnvelope));
+            Stage stage =
+                    Stage.of(seed, 4).behaviours(0, Behaviour.FORGER).survives().convicts(0);
+            assertTrue(
+                    stage.behaviours().evidence().stream().anyMatch(found -> found instanceof Evidence.ForgedEnvelope));
         }
     }
 
@@ -70,21 +72,21 @@ class ForgeryScenariosTest {
     @Attack("S4")
     void whatWasOrderedOnceAndIsProposedAgainExecutesNoSecondTime() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage few = Stage.of(seed, 4).lies(0, Behaviour.REPLAYER).survives();
-            assertTrue(few.lies().count(0, message -> isProposedAgain(few, message)) > 0, "nothing came again");
+            Stage few = Stage.of(seed, 4).behaviours(0, Behaviour.REPLAYER).survives();
+            assertTrue(few.behaviours().count(0, message -> isProposedAgain(few, message)) > 0, "nothing came again");
             Stage many = Stage.of(seed, 7)
                     .rough()
-                    .lies(0, Behaviour.REPLAYER)
-                    .lies(1, Behaviour.REPLAYER)
+                    .behaviours(0, Behaviour.REPLAYER)
+                    .behaviours(1, Behaviour.REPLAYER)
                     .survives();
-            assertTrue(many.lies().count(0, message -> isProposedAgain(many, message)) > 0, "nothing came again");
+            assertTrue(many.behaviours().count(0, message -> isProposedAgain(many, message)) > 0, "nothing came again");
         }
     }
 
     private static boolean isProposedAgain(Stage stage, Message message) {
         return message instanceof Message.Propose propose
                 && propose.batch().envelopes().stream()
-                        .anyMatch(envelope -> stage.lies()
+                        .anyMatch(envelope -> stage.behaviours()
                                 .wasOrderedBefore(propose.vote().slot().sequence(), envelope));
     }
 
@@ -92,17 +94,19 @@ class ForgeryScenariosTest {
     @Attack({"S4", "L11"})
     void aClientThatBeginsToCountAnewExecutesNothingASecondTime() {
         Stage stage = Stage.of(3, 4);
-        for (int life = 0; life < 5; life++) {
-            String words = life == 0 ? "first life" : "later life " + life;
-            stage.at(20_000L * life, () -> stage.rogues().request(stage.rogues().envelope(3, 1, words)));
+        for (int incarnation = 0; incarnation < 5; incarnation++) {
+            String words = incarnation == 0 ? "first incarnation" : "later incarnation " + incarnation;
             stage.at(
-                    20_000L * life + 10_000,
-                    () -> stage.rogues().request(stage.rogues().envelope(3, 1, "first life")));
+                    20_000L * incarnation,
+                    () -> stage.rogues().request(stage.rogues().envelope(3, 1, words)));
+            stage.at(
+                    20_000L * incarnation + 10_000,
+                    () -> stage.rogues().request(stage.rogues().envelope(3, 1, "first incarnation")));
         }
         stage.survives();
-        assertEquals(1, stage.rogues().granted(0, "first life"));
-        for (int life = 1; life < 5; life++) {
-            assertEquals(0, stage.rogues().granted(0, "later life " + life));
+        assertEquals(1, stage.rogues().granted(0, "first incarnation"));
+        for (int incarnation = 1; incarnation < 5; incarnation++) {
+            assertEquals(0, stage.rogues().granted(0, "later incarnation " + incarnation));
         }
     }
 
@@ -140,7 +144,9 @@ class ForgeryScenariosTest {
             }
         }
         stage.survives();
-        assertTrue(sent.stream().allMatch(stage.lies()::wasOrdered), "all are ordered, as whoever signed them may ask");
+        assertTrue(
+                sent.stream().allMatch(stage.behaviours()::wasOrdered),
+                "all are ordered, as whoever signed them may ask");
     }
 
     @Test
@@ -168,16 +174,19 @@ class ForgeryScenariosTest {
     @Attack({"E2", "L1", "L4", "S11"})
     void bytesWithoutSenseFromALeaderOrAFollowerHaltNobody() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage leader = Stage.of(seed, 4).lies(0, Behaviour.GARBAGE);
+            Stage leader = Stage.of(seed, 4).behaviours(0, Behaviour.GARBAGE);
             servesAfterwards(leader);
-            assertTrue(leader.lies().count(0, ForgeryScenariosTest::isSenselessProposal) > 0, "no PROPOSE was odd");
-            Stage follower = Stage.of(seed, 4).lies(3, Behaviour.GARBAGE);
+            assertTrue(
+                    leader.behaviours().count(0, ForgeryScenariosTest::isSenselessProposal) > 0, "no PROPOSE was odd");
+            Stage follower = Stage.of(seed, 4).behaviours(3, Behaviour.GARBAGE);
             servesAfterwards(follower);
-            assertTrue(follower.lies().count(3, ForgeryScenariosTest::isSenselessStop) > 0, "no STOP was odd");
-            Stage several =
-                    Stage.of(seed, 7).rough().lies(0, Behaviour.GARBAGE).lies(6, Behaviour.GARBAGE, Behaviour.MUTATOR);
+            assertTrue(follower.behaviours().count(3, ForgeryScenariosTest::isSenselessStop) > 0, "no STOP was odd");
+            Stage several = Stage.of(seed, 7)
+                    .rough()
+                    .behaviours(0, Behaviour.GARBAGE)
+                    .behaviours(6, Behaviour.GARBAGE, Behaviour.MUTATOR);
             servesAfterwards(several);
-            several.lied(Behaviour.GARBAGE, Behaviour.MUTATOR);
+            several.misbehaved(Behaviour.GARBAGE, Behaviour.MUTATOR);
         }
     }
 
@@ -212,7 +221,7 @@ class ForgeryScenariosTest {
             stage.at(5_000, () -> stage.say(3, stop(stage, 3, regency)));
         }
         stage.survives();
-        assertEquals(15, stage.lies().count(3, Message.Stop.class::isInstance), "five to each of three");
+        assertEquals(15, stage.behaviours().count(3, Message.Stop.class::isInstance), "five to each of three");
         assertEquals(0, stage.regency(1), stage.toString());
     }
 
@@ -225,7 +234,7 @@ class ForgeryScenariosTest {
     }
 
     private static void leavesALeaderThatProposes(Batch batch, Stage stage) {
-        stage.lies(0, Behaviour.SILENT); // but for this
+        stage.behaviours(0, Behaviour.SILENT); // but for this
         stage.at(
                 1_000,
                 () -> stage.say(
@@ -242,11 +251,15 @@ class ForgeryScenariosTest {
     void contentUnderAnotherDigestIsTakenByNobody() {
         long byFollowers = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage leader = Stage.of(seed, 4).lies(0, Behaviour.TWIN_PROPOSALS).survives();
-            assertTrue(leader.lies().count(0, ForgeryScenariosTest::isOfOtherContent) > 0, "no batch was another");
-            Stage follower =
-                    Stage.of(seed, 4).rough().lies(2, Behaviour.TWIN_PROPOSALS).survives();
-            byFollowers += follower.lies(Behaviour.TWIN_PROPOSALS);
+            Stage leader =
+                    Stage.of(seed, 4).behaviours(0, Behaviour.TWIN_PROPOSALS).survives();
+            assertTrue(
+                    leader.behaviours().count(0, ForgeryScenariosTest::isOfOtherContent) > 0, "no batch was another");
+            Stage follower = Stage.of(seed, 4)
+                    .rough()
+                    .behaviours(2, Behaviour.TWIN_PROPOSALS)
+                    .survives();
+            byFollowers += follower.behaviours(Behaviour.TWIN_PROPOSALS);
         }
         assertTrue(byFollowers > 0, "nobody asked a follower for a batch");
     }
@@ -258,13 +271,13 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack("S10")
-    void aClientBelievesNoLiarHoweverManyAnswersItSends() {
+    void aClientBelievesNoFaultyReplicaHoweverManyAnswersItSends() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 7)
-                    .lies(2, Behaviour.FALSE_REPLIES)
-                    .lies(5, Behaviour.FALSE_REPLIES)
+                    .behaviours(2, Behaviour.FALSE_REPLIES)
+                    .behaviours(5, Behaviour.FALSE_REPLIES)
                     .survives();
-            assertEquals(Set.of(2, 5), stage.lies().blamed(), "clients have heard both");
+            assertEquals(Set.of(2, 5), stage.behaviours().blamed(), "clients have heard both");
         }
     }
 }

@@ -28,9 +28,9 @@ class LivenessScenariosTest {
     void aLeaderThatIsOfNoUseIsReplacedSoon(Behaviour behaviour) {
         int replaced = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage stage = Stage.of(seed, 4).lies(0, behaviour).run();
+            Stage stage = Stage.of(seed, 4).behaviours(0, behaviour).run();
             assertTrue(stage.nowMicros() < SOON_MICROS, "it took " + stage.nowMicros() + " us: " + stage);
-            stage.settle().holds().lied(behaviour);
+            stage.settle().holds().misbehaved(behaviour);
             replaced += stage.regency(1) > 0 ? 1 : 0;
         }
         assertTrue(replaced > 0, "one that deceives too few peers is of use"); // and leads still
@@ -41,8 +41,8 @@ class LivenessScenariosTest {
     void aRowOfUselessLeadersIsReplaced() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 7)
-                    .lies(0, Behaviour.SILENT_LEADER)
-                    .lies(1, Behaviour.FALSE_SYNC, Behaviour.CENSOR)
+                    .behaviours(0, Behaviour.SILENT_LEADER)
+                    .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.CENSOR)
                     .survives();
             assertTrue(stage.regency(2) >= 2, () -> "one of them leads still: " + stage);
         }
@@ -127,9 +127,10 @@ class LivenessScenariosTest {
     @Attack("L18")
     void aLeaderThatIsAsSlowAsItMayBeStillServes() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage idle = new Stage(seed, new Stage.Size(4, 1, 5)).lies(0, Behaviour.SLOW_LEADER);
-            assertEquals(0, idle.survives().lied(Behaviour.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
-            Stage busy = Stage.of(seed, 4).lies(0, Behaviour.SLOW_LEADER);
+            Stage idle = new Stage(seed, new Stage.Size(4, 1, 5)).behaviours(0, Behaviour.SLOW_LEADER);
+            assertEquals(
+                    0, idle.survives().misbehaved(Behaviour.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
+            Stage busy = Stage.of(seed, 4).behaviours(0, Behaviour.SLOW_LEADER);
             assertEquals(1, busy.survives().regency(1), () -> "some waited for two of its batches: " + busy);
         }
     }
@@ -144,7 +145,7 @@ class LivenessScenariosTest {
             SimReport report = Simulation.run(Scenario.parse(replay).withSeed(seed));
             assertEquals(List.of(), report.violations(), "seed " + seed);
             assertTrue(report.marks().has(Mark.TIME_AGREED));
-            assertTrue(report.lies().containsKey(Behaviour.FALSE_TIME), "no clock has lied");
+            assertTrue(report.behaviours().containsKey(Behaviour.FALSE_TIME), "no clock has misbehaved");
         }
     }
 
@@ -152,8 +153,10 @@ class LivenessScenariosTest {
     @Attack("L5")
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage stage =
-                    Stage.of(seed, 4).lies(2, Behaviour.FALSE_TIME).survives().lied(Behaviour.FALSE_TIME);
+            Stage stage = Stage.of(seed, 4)
+                    .behaviours(2, Behaviour.FALSE_TIME)
+                    .survives()
+                    .misbehaved(Behaviour.FALSE_TIME);
             assertEquals(0, stage.latestTimeMicros(), "agreed time before f+1 replicas have told theirs");
         }
     }

@@ -15,8 +15,8 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to let clients read what is not so any more, or never was. */
 class ReadScenariosTest {
-    /** Replica 1 lies; replica 3 hears no other replica for a while, and answers clients all the same. */
-    private static final String LIAR_AND_LAGGARD =
+    /** Replica 1 misbehaves; replica 3 hears no other replica for a while, and answers clients all the same. */
+    private static final String FAULTY_AND_LAGGING =
             "v1:4:1:register:4.8.16.1048576.1024.200000.50000.500000:4.25.3.10000:2000000:within:byz,1,0-ever,"
                     + "STALE+oneway,100000-1500000,0.1.2,3+links,0-ever,100,1000,0,0,0";
 
@@ -25,18 +25,20 @@ class ReadScenariosTest {
     @ParameterizedTest
     @ValueSource(strings = {"STALE", "FALSE_REPLIES"})
     @Attack("L18")
-    void equalAnswersOfALiarAndALaggardAreNotRead(String behaviour) {
+    void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behaviour) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            SimReport report = run(LIAR_AND_LAGGARD.replace("STALE", behaviour), seed);
+            SimReport report = run(FAULTY_AND_LAGGING.replace("STALE", behaviour), seed);
             assertTrue(report.marks().count(Mark.READ_FAST) >= 10, "fast reads of seed " + seed);
-            assertTrue(report.lies().containsKey(Behaviour.valueOf(behaviour)), "nobody has lied with seed " + seed);
+            assertTrue(
+                    report.behaviours().containsKey(Behaviour.valueOf(behaviour)),
+                    "nobody has misbehaved with seed " + seed);
         }
     }
 
     @Test
     @Attack("L18")
     void whoReadsIsAnsweredInOrderWhereNoQuorumAnswersOutsideIt() {
-        String oneDeadOneCutOff = LIAR_AND_LAGGARD.replace("STALE", "SILENT").replace("oneway,", "part,");
+        String oneDeadOneCutOff = FAULTY_AND_LAGGING.replace("STALE", "SILENT").replace("oneway,", "part,");
         String parted = oneDeadOneCutOff.replace("0.1.2,3+", "0.1.2.4.5.6.7/3+");
         for (int seed = 0; seed < SEEDS; seed++) {
             assertTrue(run(parted, seed).marks().count(Mark.READ_IN_ORDER) > 0, "ordered reads of seed " + seed);

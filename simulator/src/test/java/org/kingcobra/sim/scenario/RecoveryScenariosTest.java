@@ -14,7 +14,7 @@ import org.kingcobra.sim.Ambush;
 import org.kingcobra.sim.Stage;
 import org.kingcobra.sim.fault.Behaviour;
 
-/** Replicas that come late, fall behind or come back, and donors that lie to them. */
+/** Replicas that come late, fall behind or come back, and donors that deceive them. */
 class RecoveryScenariosTest {
     private static final int SEEDS = 4;
     private static final long MINUTES_MICROS = 300_000_000L;
@@ -46,18 +46,20 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"E9", "S7", "S8"})
-    void aLiarAmongTheDonorsCostsTimeAndNothingElse() {
+    void aFaultyReplicaAmongTheDonorsCostsTimeAndNothingElse() {
         boolean hasGivenAManifest = false;
         boolean hasGivenAChunk = false;
         long decisions = 0;
         for (int seed = 0; seed < 4 * SEEDS; seed++) {
-            int liar = seed % 2; // donors are asked in turn: one that comes first is asked
-            Stage stage = Stage.of(seed, 4).lies(liar, Behaviour.FALSE_STATE).cutOff(3, 2_000, 2_000_000);
+            int faulty = seed % 2; // donors are asked in turn: one that comes first is asked
+            Stage stage =
+                    Stage.of(seed, 4).behaviours(faulty, Behaviour.FALSE_STATE).cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
-            hasGivenAManifest |= stage.lies().isSuspected(3, liar, "a manifest that is not the one of checkpoint");
-            hasGivenAChunk |= stage.lies().isSuspected(3, liar, "which is not so");
-            decisions += stage.lies().count(liar, Message.Decided.class::isInstance);
+            hasGivenAManifest |=
+                    stage.behaviours().isSuspected(3, faulty, "a manifest that is not the one of checkpoint");
+            hasGivenAChunk |= stage.behaviours().isSuspected(3, faulty, "which is not so");
+            decisions += stage.behaviours().count(faulty, Message.Decided.class::isInstance);
         }
         assertTrue(hasGivenAManifest, "no manifest was false");
         assertTrue(hasGivenAChunk, "no chunk was false");
@@ -66,18 +68,18 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"S6", "L15"})
-    void whoLiesAboutWhereTheGroupStandsLeadsNoNewcomerAstray() {
-        long lies = 0;
+    void aFalseStatusMisleadsNoNewcomer() {
+        long behaviours = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Stage stage = Stage.of(seed, 4)
-                    .lies(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
+                    .behaviours(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
-            lies += stage.lies(Behaviour.FALSE_STATE);
-            assertTrue(stage.lies(Behaviour.STALE) > 0, "nobody has lied of where it stands");
+            behaviours += stage.behaviours(Behaviour.FALSE_STATE);
+            assertTrue(stage.behaviours(Behaviour.STALE) > 0, "nobody has misreported where it stands");
         }
-        assertTrue(lies > 0, "nobody has lied of its checkpoint");
+        assertTrue(behaviours > 0, "nobody has misreported its checkpoint");
     }
 
     @Test
@@ -122,7 +124,7 @@ class RecoveryScenariosTest {
         for (int away = 1; away < 4; away++) {
             for (long at = 150_000; at < 260_000; at += 10_000) {
                 Stage stage = Stage.of(at, 4)
-                        .lies(0, Behaviour.SILENT_LEADER)
+                        .behaviours(0, Behaviour.SILENT_LEADER)
                         .cutOff(away, at, at + 80_000)
                         .survives();
                 assertTrue(stage.regency(away) >= 1, () -> "the leader is the same: " + stage);
@@ -145,12 +147,12 @@ class RecoveryScenariosTest {
     @Attack("L18")
     void aLeaderThatWithholdsFromALaggardBlocksNobody() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            Stage.of(seed, 4).lies(0, Behaviour.WITHHOLDING).survives().lied(Behaviour.WITHHOLDING);
+            Stage.of(seed, 4).behaviours(0, Behaviour.WITHHOLDING).survives().misbehaved(Behaviour.WITHHOLDING);
             Stage.of(seed, 4)
                     .rough()
-                    .lies(0, Behaviour.WITHHOLDING, Behaviour.SELECTIVE)
+                    .behaviours(0, Behaviour.WITHHOLDING, Behaviour.SELECTIVE)
                     .survives()
-                    .lied(Behaviour.WITHHOLDING, Behaviour.SELECTIVE);
+                    .misbehaved(Behaviour.WITHHOLDING, Behaviour.SELECTIVE);
         }
     }
 
@@ -173,11 +175,13 @@ class RecoveryScenariosTest {
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
         for (int seed = 0; seed < 2 * SEEDS; seed++) {
-            Stage stage =
-                    Stage.of(seed, 4).rough().lies(2, Behaviour.FALSE_STATE).cutOff(3, 2_000, 2_000_000);
+            Stage stage = Stage.of(seed, 4)
+                    .rough()
+                    .behaviours(2, Behaviour.FALSE_STATE)
+                    .cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
-            misplaced += stage.lies()
+            misplaced += stage.behaviours()
                     .countOfStates(
                             2,
                             message -> message instanceof TransferMessage.NewestCheckpoint newest
@@ -207,7 +211,7 @@ class RecoveryScenariosTest {
                         new Message.Status(0, Long.MAX_VALUE, true, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
         stage.at(6_000, () -> stage.say(3, new Message.Status(0, -1, true, -1, -1, -1)));
         stage.survives();
-        assertEquals(3, stage.lies().count(3, RecoveryScenariosTest::isOfTheEndOfTime));
+        assertEquals(3, stage.behaviours().count(3, RecoveryScenariosTest::isOfTheEndOfTime));
         assertEquals(100, stage.executedOperations(0));
     }
 

@@ -64,18 +64,18 @@ class RestartScenariosTest {
 
     @Test
     @Attack({"E8", "E9"})
-    void whoLostItsDiskTakesNoLiarsStateAndHoldsNothingAgainstHonestDonors() {
-        long lies = 0;
+    void whoLostItsDiskTakesNoFaultyReplicasStateAndHoldsNothingAgainstHonestDonors() {
+        long behaviours = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
-            // of seven: one that lies, and one that has forgotten
-            Stage stage = Stage.of(seed, 7).lies(seed, Behaviour.FALSE_STATE);
+            // of seven: one that misbehaves, and one that has forgotten
+            Stage stage = Stage.of(seed, 7).behaviours(seed, Behaviour.FALSE_STATE);
             stage.crash(6, 30_000)
                     .restart(6, 60_000, DiskOutcome.LOST_DIRECTORY)
                     .survives();
             assertTrue(stage.isSeatedAnew(6), () -> "still without a seat: " + stage);
-            lies += stage.lies(Behaviour.FALSE_STATE);
+            behaviours += stage.behaviours(Behaviour.FALSE_STATE);
         }
-        assertTrue(lies > 0, "no liar was asked for a state");
+        assertTrue(behaviours > 0, "no faulty replica was asked for a state");
     }
 
     @Test

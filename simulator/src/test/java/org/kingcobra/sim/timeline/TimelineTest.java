@@ -104,8 +104,7 @@ class TimelineTest {
                 .findFirst()
                 .orElseThrow();
         assertTrue(first.what().matches("executes 1 .*, unlike replica [0-3]"), first.what());
-        assertEquals(
-                "violates I1, that correct replicas come to the same, batch by batch", ReportText.headline(report));
+        assertEquals("violates I1, that correct replicas agree, batch by batch", ReportText.headline(report));
     }
 
     @Test

@@ -16,8 +16,8 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 
-/** What has arrived of what liars said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */
-public final class SaidByLiars implements Observer {
+/** What has arrived of what faulty replicas said to peers, and what came of it: whom others accuse, blame or suspect, and what was ordered. */
+public final class SentByFaulty implements Observer {
     private record Said(int from, SimMessage message) {}
 
     private record Suspicion(int seat, int suspect, String why) {}
@@ -85,7 +85,7 @@ public final class SaidByLiars implements Observer {
                 .count();
     }
 
-    /** Whether some replica has executed the batch that it was in, whoever had sent it. */
+    /** Whether some replica has executed the batch that it was in, from any sender. */
     public boolean wasOrdered(ByteString envelope) {
         return ordered.containsKey(envelope);
     }

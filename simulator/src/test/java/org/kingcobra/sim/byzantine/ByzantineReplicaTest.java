@@ -9,21 +9,21 @@ import org.kingcobra.sim.Stage;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.kernel.RandomStream;
 
-/** Several lies at once, begun and ended at any time, in as many seats as may lie, while links are cut and mended. */
-class LiarsTest {
+/** Several behaviours at once, begun and ended at any time, in as many seats as may be faulty, while links are cut and mended. */
+class ByzantineReplicaTest {
     private static final int SEEDS = 30;
     private static final long SOON_MICROS = 3_000_000;
     private static final int[] SIZES = {4, 4, 5, 6, 7, 10};
 
     @Test
-    void anyLiesOfAnyFSeatsAreSurvived() {
+    void anyBehavioursOfAnyFSeatsAreSurvived() {
         for (int seed = 0; seed < SEEDS; seed++) {
             survives(seed);
         }
     }
 
     @Test
-    void aRunWithLiarsIsAFunctionOfItsSeed() {
+    void aRunWithFaultyReplicasIsAFunctionOfItsSeed() {
         assertEquals(run(3).traceHash(), run(3).traceHash());
     }
 
@@ -43,12 +43,12 @@ class LiarsTest {
             stage.rough();
         }
         int first = random.below(replicas);
-        for (int liar = 0; liar < new GroupSize(replicas).f(); liar++) {
-            int seat = (first + liar) % replicas;
-            for (int lie = random.below(4); lie >= 0; lie--) {
+        for (int faulty = 0; faulty < new GroupSize(replicas).f(); faulty++) {
+            int seat = (first + faulty) % replicas;
+            for (int misbehaviour = random.below(4); misbehaviour >= 0; misbehaviour--) {
                 long from = random.below(3) == 0 ? random.exponential(SOON_MICROS / 10) : 0;
                 long to = random.below(3) == 0 ? from + random.exponential(SOON_MICROS) : Stage.FOREVER_MICROS;
-                stage.liesBetween(seat, random.pick(Behaviour.class), from, to);
+                stage.misbehavesBetween(seat, random.pick(Behaviour.class), from, to);
             }
         }
         cut(stage, replicas, random);

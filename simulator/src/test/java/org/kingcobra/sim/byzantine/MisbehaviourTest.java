@@ -30,10 +30,16 @@ import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.byzantine.LeaderChangeFaults.FalseStopData;
+import org.kingcobra.sim.byzantine.LeaderChangeFaults.FalseSync;
+import org.kingcobra.sim.byzantine.LeaderChangeFaults.OldLocks;
+import org.kingcobra.sim.byzantine.ProposalFaults.Hoarding;
+import org.kingcobra.sim.byzantine.ProposalFaults.Recantation;
+import org.kingcobra.sim.byzantine.TransferFaults.InventedState;
 import org.kingcobra.sim.kernel.SeatSet;
 
-/** That lies are told: who survives one that is never told has survived nothing. */
-class LiesTest {
+/** Each behaviour takes effect; otherwise surviving it would prove nothing. */
+class MisbehaviourTest {
     private static final int DRAWS = 60;
     private static final Slot REGENCY = new Slot(0, 4, 0);
     private static final Digest OLD = Digest.of(ByteString.copyFromUtf8("old"));
@@ -45,7 +51,7 @@ class LiesTest {
         for (int seed = 0; seed < DRAWS; seed++) {
             SeatSet some = new Seat(new Alone(seed, replicas)).somePeers();
             assertTrue(some.size() > 0 && some.size() < replicas - 1, some::toString);
-            assertFalse(some.has(Alone.LIAR), some::toString);
+            assertFalse(some.has(Alone.FAULTY), some::toString);
             for (int seat = replicas; seat < SeatSet.SEATS_MAX; seat++) {
                 assertFalse(some.has(seat), some::toString);
             }
@@ -60,13 +66,13 @@ class LiesTest {
             place.state =
                     Optional.of(new StateImage(ByteString.EMPTY, List.of(Page.of(ByteString.copyFromUtf8("page")))));
             Certificate signed = place.certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), NEW);
-            InventedState lie = new InventedState(new Seat(place));
-            Certificate claimed = claimed(lie, signed);
-            assertEquals(claimed, claimed(lie, signed), "the same to everybody");
+            InventedState misbehaviour = new InventedState(new Seat(place));
+            Certificate claimed = claimed(misbehaviour, signed);
+            assertEquals(claimed, claimed(misbehaviour, signed), "the same to everybody");
             long sequence = claimed.sequence();
-            lie.heard(1, new TransferMessage.AskManifest(sequence));
+            misbehaviour.heard(1, new TransferMessage.AskManifest(sequence));
             Manifest manifest = ((TransferMessage.FoundManifest) place.sent.get(0)).manifest();
-            lie.heard(1, new TransferMessage.AskChunk(sequence, 0));
+            misbehaviour.heard(1, new TransferMessage.AskChunk(sequence, 0));
             ByteString piece = ((TransferMessage.FoundChunk) place.sent.get(1)).bytes();
             assertEquals(manifest.digests(), List.of(Digest.of(piece)));
             boolean isTrue = claimed.isValid(place.membership(), SignedKind.CHECKPOINT);
@@ -74,15 +80,15 @@ class LiesTest {
             shown.add(isTrue);
             assertEquals(
                     List.of(),
-                    lie.insteadOfTransfer(1, new TransferMessage.FoundManifest(sequence, manifest)),
+                    misbehaviour.insteadOfTransfer(1, new TransferMessage.FoundManifest(sequence, manifest)),
                     "answered twice");
         }
         assertEquals(Set.of(true, false), shown, "certificates that are true, and such that are not");
     }
 
-    private static Certificate claimed(InventedState lie, Certificate signed) {
+    private static Certificate claimed(InventedState misbehaviour, Certificate signed) {
         List<TransferMessage> said =
-                lie.insteadOfTransfer(2, new TransferMessage.NewestCheckpoint(Optional.of(signed)));
+                misbehaviour.insteadOfTransfer(2, new TransferMessage.NewestCheckpoint(Optional.of(signed)));
         return ((TransferMessage.NewestCheckpoint) said.get(0)).certificate().orElseThrow();
     }
 
@@ -92,7 +98,7 @@ class LiesTest {
         OldLocks locks = new OldLocks(new Seat(place));
         locks.heard(write(place, 1, 0, OLD));
         assertEquals(List.of(), shown(locks, 0, 0, 9));
-        locks.heard(write(place, 2, 0, OLD)); // with the liar's a quorum
+        locks.heard(write(place, 2, 0, OLD)); // with the faulty replica's a quorum
         for (int seat = 1; seat < 4; seat++) {
             locks.heard(write(place, seat, 1, NEW));
         }
@@ -124,32 +130,34 @@ class LiesTest {
     @Test
     void aHoarderHidesItsLockFromTheNextLeaderAndShowsItToTheOneAfter() throws InvalidProtocolBufferException {
         Alone place = new Alone(1, 4);
-        Hoarding lie = new Hoarding(new Seat(place));
+        Hoarding misbehaviour = new Hoarding(new Seat(place));
         Batch batch = Batch.of(List.of(ByteString.copyFromUtf8("one"), ByteString.copyFromUtf8("two")));
         Slot slot = new Slot(0, 0, 5);
         Message.Propose honest =
-                new Message.Propose(place.vote(Alone.LIAR, SignedKind.PROPOSE, slot, batch.digest()), batch);
-        Message.Propose told = (Message.Propose) lie.instead(1, honest).get(0);
-        assertEquals(List.of(told), lie.instead(2, honest));
-        assertEquals(List.of(), lie.instead(3, honest));
+                new Message.Propose(place.vote(Alone.FAULTY, SignedKind.PROPOSE, slot, batch.digest()), batch);
+        Message.Propose told = (Message.Propose) misbehaviour.instead(1, honest).get(0);
+        assertEquals(List.of(told), misbehaviour.instead(2, honest));
+        assertEquals(List.of(), misbehaviour.instead(3, honest));
         Digest value = told.vote().digest();
-        Message.Cast own = new Message.Cast(place.vote(Alone.LIAR, SignedKind.WRITE, slot, value));
-        assertEquals(List.of(), lie.instead(1, own));
-        lie.heard(1, new Message.Cast(write(place, 1, 0, value)));
-        lie.heard(2, new Message.Cast(write(place, 2, 0, value)));
-        assertEquals(List.of(), locksShown(place, lie, 1));
-        assertEquals(List.of(value.bytes()), locksShown(place, lie, 2));
+        Message.Cast own = new Message.Cast(place.vote(Alone.FAULTY, SignedKind.WRITE, slot, value));
+        assertEquals(List.of(), misbehaviour.instead(1, own));
+        misbehaviour.heard(1, new Message.Cast(write(place, 1, 0, value)));
+        misbehaviour.heard(2, new Message.Cast(write(place, 2, 0, value)));
+        assertEquals(List.of(), locksShown(place, misbehaviour, 1));
+        assertEquals(List.of(value.bytes()), locksShown(place, misbehaviour, 2));
         Slot next = new Slot(0, 1, 5);
-        Message.Cast helpful = new Message.Cast(place.vote(Alone.LIAR, SignedKind.ACCEPT, next, NEW));
-        assertEquals(List.of(), lie.instead(1, helpful), "it would be decided");
-        Message.Cast harmless = new Message.Cast(place.vote(Alone.LIAR, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
-        assertEquals(List.of(harmless), lie.instead(1, harmless));
+        Message.Cast helpful = new Message.Cast(place.vote(Alone.FAULTY, SignedKind.ACCEPT, next, NEW));
+        assertEquals(List.of(), misbehaviour.instead(1, helpful), "it would be decided");
+        Message.Cast harmless = new Message.Cast(place.vote(Alone.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
+        assertEquals(List.of(harmless), misbehaviour.instead(1, harmless));
     }
 
-    private static List<ByteString> locksShown(Alone place, Lie lie, long regency)
+    private static List<ByteString> locksShown(Alone place, Misbehaviour misbehaviour, long regency)
             throws InvalidProtocolBufferException {
-        Vote vote = place.vote(Alone.LIAR, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
-        Message said = lie.instead(1, new Message.StopData(new SignedStopData(vote, ByteString.EMPTY)))
+        Vote vote =
+                place.vote(Alone.FAULTY, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
+        Message said = misbehaviour
+                .instead(1, new Message.StopData(new SignedStopData(vote, ByteString.EMPTY)))
                 .get(0);
         return StopDataBodyProto.parseFrom(((Message.StopData) said).data().body()).getUndecidedList().stream()
                 .map(CertificateProto::getDigest)
@@ -160,13 +168,13 @@ class LiesTest {
     @Test
     void whoTellsWhereItStandsIsToldSomethingElse() {
         Alone place = new Alone(1, 4);
-        Recantation lie = new Recantation(new Seat(place));
+        Recantation misbehaviour = new Recantation(new Seat(place));
         Message.Propose first = new Message.Propose(
-                place.vote(Alone.LIAR, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()), Batch.EMPTY);
-        assertEquals(List.of(first), lie.instead(1, first));
-        lie.heard(1, new Message.Status(0, 0, true, 0, 5, 0));
+                place.vote(Alone.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()), Batch.EMPTY);
+        assertEquals(List.of(first), misbehaviour.instead(1, first));
+        misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 5, 0));
         assertEquals(List.of(), place.ordering, "it has executed that");
-        lie.heard(1, new Message.Status(0, 0, true, 0, 4, 0));
+        misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 4, 0));
         assertEquals(
                 first.vote().slot(),
                 ((Message.Propose) place.ordering.get(0)).vote().slot());
@@ -175,14 +183,15 @@ class LiesTest {
     @Test
     void aFalseStopDataForgetsLocksShowsOldOnesAndClaimsLessOrMore() throws InvalidProtocolBufferException {
         Alone place = new Alone(1, 4);
-        FalseStopData lie = new FalseStopData(new Seat(place));
-        lie.heard(1, new Message.Cast(write(place, 1, 0, OLD)));
-        lie.heard(2, new Message.Cast(write(place, 2, 0, OLD)));
-        SignedStopData honest = stopData(place, Alone.LIAR);
+        FalseStopData misbehaviour = new FalseStopData(new Seat(place));
+        misbehaviour.heard(1, new Message.Cast(write(place, 1, 0, OLD)));
+        misbehaviour.heard(2, new Message.Cast(write(place, 2, 0, OLD)));
+        SignedStopData honest = stopData(place, Alone.FAULTY);
         TreeSet<String> told = new TreeSet<>();
         for (int i = 0; i < DRAWS; i++) {
-            SignedStopData said = ((Message.StopData)
-                            lie.instead(1, new Message.StopData(honest)).get(0))
+            SignedStopData said = ((Message.StopData) misbehaviour
+                            .instead(1, new Message.StopData(honest))
+                            .get(0))
                     .data();
             assertEquals(Digest.of(said.body()), said.vote().digest());
             assertTrue(place.membership().verifies(said.vote()));
@@ -212,15 +221,15 @@ class LiesTest {
         Set<String> shown = new TreeSet<>();
         for (int seed = 0; seed < DRAWS; seed++) {
             Alone place = new Alone(seed, 4);
-            FalseSync lie = new FalseSync(new Seat(place));
+            FalseSync misbehaviour = new FalseSync(new Seat(place));
             List<SignedStopData> proofs = List.of(stopData(place, 0), stopData(place, 1), stopData(place, 2));
             Digest digest = Message.Sync.digest(proofs);
-            Message.Sync honest = new Message.Sync(place.vote(Alone.LIAR, SignedKind.SYNC, REGENCY, digest), proofs);
-            List<Message> said = lie.instead(1, honest);
+            Message.Sync honest = new Message.Sync(place.vote(Alone.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);
+            List<Message> said = misbehaviour.instead(1, honest);
             Message.Sync sync = (Message.Sync) said.get(0);
             assertTrue(place.membership().verifies(sync.vote()));
-            shown.add(sync.equals(honest) ? "as it is" : kind(sync)); // a liar's choice may be the truth
-            assertEquals(hidden(said), hidden(lie.instead(2, honest)), "another proposal to the next");
+            shown.add(sync.equals(honest) ? "as it is" : kind(sync)); // a faulty replica's choice may be the truth
+            assertEquals(hidden(said), hidden(misbehaviour.instead(2, honest)), "another proposal to the next");
             assertBoundButProposedAnew(place, said);
         }
         assertTrue(
@@ -246,9 +255,9 @@ class LiesTest {
     private static void assertBoundButProposedAnew(Alone place, List<Message> said) {
         for (long sequence : new long[] {4, 5}) {
             Slot slot = REGENCY.at(sequence);
-            Vote write = place.vote(Alone.LIAR, SignedKind.WRITE, slot, Batch.EMPTY.digest());
-            Vote accept = place.vote(Alone.LIAR, SignedKind.ACCEPT, slot, Batch.EMPTY.digest());
-            Vote propose = place.vote(Alone.LIAR, SignedKind.PROPOSE, slot, Batch.EMPTY.digest());
+            Vote write = place.vote(Alone.FAULTY, SignedKind.WRITE, slot, Batch.EMPTY.digest());
+            Vote accept = place.vote(Alone.FAULTY, SignedKind.ACCEPT, slot, Batch.EMPTY.digest());
+            Vote propose = place.vote(Alone.FAULTY, SignedKind.PROPOSE, slot, Batch.EMPTY.digest());
             assertTrue(
                     said.containsAll(List.of(
                             new Message.Propose(propose, Batch.EMPTY),

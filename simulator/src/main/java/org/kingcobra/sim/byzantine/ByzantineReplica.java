@@ -1,0 +1,193 @@
+package org.kingcobra.sim.byzantine;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.kernel.RandomStream;
+
+/**
+ * A Byzantine replica. Each message of the honest protocol passes through its behaviours in turn.
+ * A behaviour may also send messages of its own. Without behaviours the replica is honest.
+ */
+public final class ByzantineReplica {
+    /** How often behaviours take the initiative while a leader would have to do something. */
+    private static final int INITIATIVES_PER_TIMEOUT = 10;
+
+    private final Place place;
+    private final Seat seat;
+    private final Map<Behaviour, Misbehaviour> behaviours = new LinkedHashMap<>();
+    private boolean isAwake;
+
+    public ByzantineReplica(Place place) {
+        this.place = place;
+        this.seat = new Seat(place);
+    }
+
+    /** Behaves like this from now on, whatever else it does already. */
+    public void begin(Behaviour behaviour) {
+        behaviours.put(behaviour, Misbehaviour.of(behaviour, seat));
+        if (!isAwake) {
+            isAwake = true;
+            place.after(initiativeMicros(), this::wake);
+        }
+    }
+
+    /** Does not behave like this any more. */
+    public void end(Behaviour behaviour) {
+        behaviours.remove(behaviour);
+    }
+
+    private long initiativeMicros() {
+        return place.settings().leaderTimeoutMicros() / INITIATIVES_PER_TIMEOUT;
+    }
+
+    private void wake() {
+        isAwake = !behaviours.isEmpty();
+        if (isAwake) {
+            letEach(Misbehaviour::takeInitiative);
+            place.after(initiativeMicros(), this::wake);
+        }
+    }
+
+    /** Lets each behaviour act; it took effect if it sent something. */
+    private void letEach(Consumer<Misbehaviour> act) {
+        behaviours.forEach((behaviour, misbehaviour) -> {
+            long before = place.said();
+            act.accept(misbehaviour);
+            noteIf(place.said() > before, behaviour);
+        });
+    }
+
+    private void noteIf(boolean tookEffect, Behaviour behaviour) {
+        if (tookEffect) {
+            place.misbehaved(behaviour);
+        }
+    }
+
+    /** The message after all behaviours. A behaviour took effect if it changed the message. */
+    private <M> List<M> falsified(M honest, BiFunction<Misbehaviour, M, List<M>> misbehaviour) {
+        List<M> said = List.of(honest);
+        for (Map.Entry<Behaviour, Misbehaviour> next : behaviours.entrySet()) {
+            List<M> before = said;
+            said = new ArrayList<>();
+            for (M message : before) {
+                List<M> instead = misbehaviour.apply(next.getValue(), message);
+                noteIf(instead.size() != 1 || !instead.get(0).equals(message), next.getKey());
+                said.addAll(instead);
+            }
+        }
+        return said;
+    }
+
+    /** The honest protocol wants to send this. */
+    public void send(int to, Message honest) {
+        seat.see(honest);
+        List<Message> said = falsified(honest, (misbehaviour, message) -> misbehaviour.instead(to, message));
+        said.forEach(message -> place.send(to, message));
+    }
+
+    /** The honest protocol wants to send this about states. */
+    public void send(int to, TransferMessage honest) {
+        List<TransferMessage> said =
+                falsified(honest, (misbehaviour, message) -> misbehaviour.insteadOfTransfer(to, message));
+        said.forEach(message -> place.send(to, message));
+    }
+
+    /** The honest service wants to answer this. */
+    public void answer(int client, SignedReply reply) {
+        List<ByteString> said = falsified(
+                reply.getLeaf(),
+                (misbehaviour, leaf) ->
+                        misbehaviour.insteadOfAnswer(client, leaf).stream().toList());
+        said.forEach(leaf -> place.answer(client, leaf, Optional.of(reply)));
+    }
+
+    /** The honest service wants to answer this to a fast read; what a faulty replica says instead, if anything. */
+    public Optional<FastRead.Answer> answerRead(ByteString query, FastRead.Answer honest) {
+        return falsified(
+                        honest,
+                        (misbehaviour, answer) -> misbehaviour.insteadOfRead(query, answer).stream()
+                                .toList())
+                .stream()
+                .findFirst();
+    }
+
+    /**
+     * This came from a peer. Whether the honest protocol may hear it as well: not what the seat itself has signed, which a behaviour
+     * may have falsified, and of which the protocol knows nothing.
+     */
+    public boolean heard(int from, Message message) {
+        seat.see(message);
+        letEach(misbehaviour -> misbehaviour.heard(from, message));
+        return Votes.in(message).filter(seat::isOwn).isEmpty();
+    }
+
+    /** This came from a peer; the honest protocol hears it as well. */
+    public void heard(int from, TransferMessage message) {
+        letEach(misbehaviour -> misbehaviour.heard(from, message));
+    }
+
+    /** This came from a client; the honest protocol hears it as well. */
+    public void requested(int client, ByteString envelope) {
+        seat.envelopes.add(envelope);
+        letEach(misbehaviour -> misbehaviour.requested(client, envelope));
+    }
+
+    /** All that an attacker who has taken over a replica has got: its key, its links, time, and chance to choose by. */
+    public interface Place {
+        int seat();
+
+        Membership membership();
+
+        OrderSettings settings();
+
+        /** The group whose envelopes are ordered. */
+        Digest group();
+
+        /** The seat's own key; nobody here has another's. */
+        Identity identity();
+
+        /** The snapshot of what the replica has come to, if it runs. */
+        Optional<StateImage> state();
+
+        RandomStream random();
+
+        /** What all who collude in the run share. */
+        Plot plot();
+
+        /** To another replica; a message that has no encoding is not sent. */
+        void send(int to, Message message);
+
+        /** To another replica. */
+        void send(int to, TransferMessage message);
+
+        /** To a client, by its node, as the answer of the batch that an honest reply is about, if there is one. */
+        void answer(int client, ByteString leaf, Optional<SignedReply> honest);
+
+        /** An envelope to all other replicas, as clients send them. */
+        void request(ByteString envelope);
+
+        /** How many messages have left, whatever they said. */
+        long said();
+
+        /** This behaviour took effect. */
+        void misbehaved(Behaviour behaviour);
+
+        void after(long delayMicros, Runnable action);
+    }
+}

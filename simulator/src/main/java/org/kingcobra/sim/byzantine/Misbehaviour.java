@@ -1,0 +1,95 @@
+package org.kingcobra.sim.byzantine;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.sim.byzantine.ExecutionFaults.FalseReplies;
+import org.kingcobra.sim.byzantine.ExecutionFaults.FalseTime;
+import org.kingcobra.sim.byzantine.LeaderChangeFaults.FalseStopData;
+import org.kingcobra.sim.byzantine.LeaderChangeFaults.FalseSync;
+import org.kingcobra.sim.byzantine.MessageFaults.Garbage;
+import org.kingcobra.sim.byzantine.MessageFaults.Mutator;
+import org.kingcobra.sim.byzantine.Omissions.Selection;
+import org.kingcobra.sim.byzantine.Omissions.Silence;
+import org.kingcobra.sim.byzantine.Omissions.Withholding;
+import org.kingcobra.sim.byzantine.ProposalFaults.Hoarding;
+import org.kingcobra.sim.byzantine.ProposalFaults.Recantation;
+import org.kingcobra.sim.byzantine.ProposalFaults.Replay;
+import org.kingcobra.sim.byzantine.ProposalFaults.SilentLeader;
+import org.kingcobra.sim.byzantine.ProposalFaults.SlowLeader;
+import org.kingcobra.sim.byzantine.ProposalFaults.TwinProposals;
+import org.kingcobra.sim.byzantine.TransferFaults.FalseState;
+import org.kingcobra.sim.byzantine.TransferFaults.InventedState;
+import org.kingcobra.sim.byzantine.TransferFaults.Staleness;
+import org.kingcobra.sim.byzantine.VoteFaults.DoubleVote;
+import org.kingcobra.sim.byzantine.VoteFaults.Impersonation;
+import org.kingcobra.sim.byzantine.VoteFaults.OddSignatures;
+import org.kingcobra.sim.fault.Behaviour;
+
+/** One way to misbehave. What it does not override is as the honest protocol would have it. */
+interface Misbehaviour {
+    /** The catalogue: the implementation of each named behaviour. */
+    static Misbehaviour of(Behaviour behaviour, Seat seat) {
+        return switch (behaviour) {
+            case EQUIVOCATOR -> Substitution.equivocating(seat);
+            case RECANTING -> new Recantation(seat);
+            case HOARDER -> new Hoarding(seat);
+            case FORGER -> Substitution.forging(seat);
+            case SILENT -> new Silence();
+            case SILENT_LEADER -> new SilentLeader();
+            case SELECTIVE -> new Selection(seat);
+            case SLOW_LEADER -> new SlowLeader(seat);
+            case REPLAYER -> new Replay(seat);
+            case GARBAGE -> new Garbage(seat);
+            case FALSE_STATE -> seat.onceIn(2) ? new InventedState(seat) : new FalseState(seat);
+            case FALSE_STOP_DATA -> new FalseStopData(seat);
+            case FALSE_SYNC -> new FalseSync(seat);
+            case DOUBLE_VOTER -> new DoubleVote(seat);
+            case IMPERSONATOR -> new Impersonation(seat);
+            case FALSE_TIME -> new FalseTime(seat);
+            case STALE -> new Staleness(seat);
+            case TWIN_PROPOSALS -> new TwinProposals(seat);
+            case INVALID_SIGNATURES -> new OddSignatures(seat);
+            case FALSE_REPLIES -> new FalseReplies(seat);
+            case WITHHOLDING -> new Withholding(seat);
+            case CENSOR -> Substitution.censoring(seat);
+            case MUTATOR -> new Mutator(seat);
+            case COLLUSION -> Collusion.joined(seat);
+        };
+    }
+
+    /** What a peer is sent in place of a message. */
+    default List<Message> instead(int to, Message honest) {
+        return List.of(honest);
+    }
+
+    /** What a peer is sent in place of a message about states. */
+    default List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
+        return List.of(honest);
+    }
+
+    /** What a client is answered, if anything. */
+    default Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
+        return Optional.of(leaf);
+    }
+
+    /** What a client is answered outside the order, if anything. */
+    default Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
+        return Optional.of(honest);
+    }
+
+    /** Something came from a peer. */
+    default void heard(int from, Message message) {}
+
+    /** Something about states came from a peer. */
+    default void heard(int from, TransferMessage message) {}
+
+    /** An envelope came from a client. */
+    default void requested(int client, ByteString envelope) {}
+
+    /** A while has passed: what it does of itself. */
+    default void takeInitiative() {}
+}
