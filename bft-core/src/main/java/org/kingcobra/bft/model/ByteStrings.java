@@ -25,7 +25,11 @@ public final class ByteStrings {
     }
 
     /** By unsigned bytes; where one begins like the other, the shorter is the lower. */
+    @SuppressWarnings("ReferenceEquality") // a shortcut: most keys that are found are the same object
     public static int compare(ByteString one, ByteString other) {
+        if (one == other) {
+            return 0;
+        }
         int common = Math.min(one.size(), other.size());
         for (int at = 0; at < common; at++) {
             int order = Byte.compareUnsigned(one.byteAt(at), other.byteAt(at));

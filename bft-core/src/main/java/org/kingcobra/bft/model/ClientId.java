@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who somebody is: her Ed25519 public key, 32 bytes. Everybody who can sign is one of these: participants, sensors, arbiters,
@@ -24,6 +25,17 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
     @Override
     public int compareTo(ClientId other) {
         return ByteStrings.compare(key, other.key);
+    }
+
+    /** Written out: all generated methods share one call site, which the compiler cannot inline. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClientId that && key.equals(that.key);
+    }
+
+    @Override
+    public int hashCode() {
+        return key.hashCode();
     }
 
     @Override

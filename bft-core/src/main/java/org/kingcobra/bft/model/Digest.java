@@ -4,22 +4,39 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** A SHA-256. */
 public record Digest(ByteString bytes) implements Comparable<Digest> {
     public static final int BYTES = 32;
     public static final Digest ZERO = new Digest(ByteString.copyFrom(new byte[BYTES]));
 
+    /** Up to this size, copying a piece costs less than visiting it in place. */
+    private static final int COPIED_BYTES_MAX = 256;
+
     public Digest {
         checkArgument(bytes.size() == BYTES, "expected a SHA-256 of %s bytes, got %s", BYTES, bytes.size());
     }
 
     public static Digest of(ByteString content) {
-        return hasher().add(content).digest();
+        MessageDigest sha256 = Hasher.copySha256();
+        feed(content, sha256);
+        return new Digest(UnsafeByteOperations.unsafeWrap(sha256.digest()));
+    }
+
+    private static void feed(ByteString piece, MessageDigest sha256) {
+        if (piece.size() <= COPIED_BYTES_MAX) {
+            sha256.update(piece.toByteArray());
+        } else {
+            ByteStrings.feed(piece, sha256::update);
+        }
     }
 
     public static Digest of(byte[] content) {
@@ -49,6 +66,17 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         return ByteStrings.compare(bytes, other.bytes);
     }
 
+    /** Written out: all generated methods share one call site, which the compiler cannot inline. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Digest that && bytes.equals(that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return bytes.hashCode();
+    }
+
     @Override
     public String toString() {
         return HexFormat.of().formatHex(bytes.toByteArray());
@@ -58,6 +86,7 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
     public static final class Hasher {
         private static final MessageDigest UNUSED = newSha256();
 
+        private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
         private static final int SMALL_BYTES = 128;
 
         private final MessageDigest sha256 = copySha256();
@@ -78,7 +107,7 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
                 smallBytes += piece.size();
                 return this;
             }
-            ByteStrings.feed(piece, flushed()::update);
+            feed(piece, flushed());
             return this;
         }
 
@@ -107,9 +136,8 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         /** Eight bytes, most significant first. */
         public Hasher add(long number) {
             makeRoom(Long.BYTES);
-            for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-                small[smallBytes++] = (byte) (number >>> shift);
-            }
+            LONGS.set(small, smallBytes, number);
+            smallBytes += Long.BYTES;
             return this;
         }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.MapChunk;
 import org.kingcobra.bft.internal.wire.MapEntry;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page.PageList;
 
 /**
  * The pages of a collection whose entries have keys. A page holds the entries whose keys' digests begin with the same bits: as few bits
@@ -26,6 +27,9 @@ public final class EntryPages<K extends Comparable<K>, V> {
     private static final int SHARE = 8;
     /** Changes that are remembered whether or not there are as many entries. */
     private static final int CHANGES_MIN = 64;
+
+    /** A page as small as this keeps its bytes: they take less memory than what describes the page. */
+    private static final int KEPT_BYTES_MAX = 128;
 
     /** The contents. */
     public interface Entries<K, V> {
@@ -67,6 +71,9 @@ public final class EntryPages<K extends Comparable<K>, V> {
     private final TreeSet<K> changed = new TreeSet<>();
     /** Made the last time: what changed then will often change next, and is not to be encoded twice. */
     private final List<Page> fresh = new ArrayList<>();
+
+    /** What {@link #all} gave last; null after a change. */
+    private @Nullable PageList all;
 
     private int changesMax = CHANGES_MIN;
 
@@ -110,12 +117,15 @@ public final class EntryPages<K extends Comparable<K>, V> {
         if (!changed.isEmpty()) {
             bringUpToDate();
         }
-        List<Page> all = new ArrayList<>(leaves.size());
-        for (Leaf<K, V> leaf : leaves.values()) {
-            if (!leaf.items().isEmpty()) {
-                leaf.page().hold();
-                all.add(leaf.page());
+        if (all == null) {
+            List<Page> pages = new ArrayList<>(leaves.size());
+            for (Leaf<K, V> leaf : leaves.values()) {
+                if (!leaf.items().isEmpty()) {
+                    leaf.page().hold();
+                    pages.add(leaf.page());
+                }
             }
+            all = new PageList(pages.toArray(new Page[0]));
         }
         return all;
     }
@@ -157,10 +167,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
             }
         });
         Collections.sort(items);
-        List<MapEntry> encoded = new ArrayList<>(items.size());
-        for (Item<K, V> item : items) {
-            encoded.add(entries.encode(item.key(), item.value()));
-        }
+        List<MapEntry> encoded = encodeEach(items);
         replaced(leaf);
         put(leaf.lowest(), leaf.depth(), items, encoded);
     }
@@ -185,7 +192,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
         Page page = Page.from(() -> encode(kept), chunk(encoded));
         if (entries.canChange()) {
             fresh.add(page);
-        } else {
+        } else if (bytes > KEPT_BYTES_MAX) {
             page.forgetCopy();
         }
         place(new Leaf<>(lowest, depth, kept, bytes, page));
@@ -203,6 +210,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
     }
 
     private void place(Leaf<K, V> leaf) {
+        all = null;
         leaves.put(leaf.lowest(), leaf);
         for (Item<K, V> item : leaf.items()) {
             entries.placed(item.value(), leaf.page());
@@ -219,12 +227,12 @@ public final class EntryPages<K extends Comparable<K>, V> {
             if (lower == null || upper == null || lower.depth() != upper.depth()) {
                 return;
             }
-            List<Item<K, V>> items = new ArrayList<>(lower.items());
-            items.addAll(upper.items());
             long bytes = lower.bytes() + upper.bytes();
-            if (!isOnePage(bytes, items.size(), leaf.depth() - 1)) {
+            if (!isOnePage(bytes, lower.items().size() + upper.items().size(), leaf.depth() - 1)) {
                 return;
             }
+            List<Item<K, V>> items = new ArrayList<>(lower.items());
+            items.addAll(upper.items());
             replaced(lower);
             replaced(upper);
             leaves.remove(upper.lowest());
@@ -234,13 +242,23 @@ public final class EntryPages<K extends Comparable<K>, V> {
     }
 
     private ByteString encode(List<Item<K, V>> items) {
-        return chunk(items.stream()
-                .map(item -> entries.encode(item.key(), item.value()))
-                .toList());
+        return chunk(encodeEach(items));
+    }
+
+    private List<MapEntry> encodeEach(List<Item<K, V>> items) {
+        List<MapEntry> each = new ArrayList<>(items.size());
+        for (Item<K, V> item : items) {
+            each.add(entries.encode(item.key(), item.value()));
+        }
+        return each;
     }
 
     private static ByteString chunk(List<MapEntry> encoded) {
-        return MapChunk.newBuilder().addAllEntries(encoded).build().toByteString();
+        MapChunk.Builder chunk = MapChunk.newBuilder();
+        for (MapEntry entry : encoded) {
+            chunk.addEntries(entry);
+        }
+        return chunk.build().toByteString();
     }
 
     /** The entries that a page holds. */

@@ -3,19 +3,24 @@ package org.kingcobra.bft.state;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.kingcobra.bft.internal.wire.CollectionSummary;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page.PageList;
 
 /** A state as it was at one moment, whose pages are digested bit by bit while the state itself goes on. */
 public final class FrozenState {
+    /** @param ownRoot the root, where it does not follow from the pages */
+    private record Part(ByteString name, PageList pages, Optional<Digest> ownRoot) {}
+
+    /** @param parts in order of name */
+    private record Space(String name, List<Part> parts) {}
+
     private final long sequence;
     private final Digest chainHead;
-    private final List<SpaceSummary.Builder> spaces = new ArrayList<>();
-    /** Those that do not follow from pages, by space and collection. */
-    private final List<TreeMap<String, Digest>> roots = new ArrayList<>();
+    private final List<Space> spaces = new ArrayList<>();
 
     private final List<Page> pages = new ArrayList<>();
     private int digested;
@@ -27,17 +32,17 @@ public final class FrozenState {
     }
 
     void beginSpace(String name) {
-        spaces.add(SpaceSummary.newBuilder().setName(name));
-        roots.add(new TreeMap<>());
+        spaces.add(new Space(name, new ArrayList<>()));
     }
 
     void add(String collection, ReplicatedCollection contents) {
-        List<Page> own = contents.pages();
-        pages.addAll(own);
-        contents.ownRoot().ifPresent(root -> roots.get(roots.size() - 1).put(collection, root));
+        PageList own = PageList.copyOf(contents.pages());
+        for (int i = 0; i < own.size(); i++) {
+            pages.add(own.get(i));
+        }
         spaces.get(spaces.size() - 1)
-                .addCollections(
-                        CollectionSummary.newBuilder().setName(collection).setPages(own.size()));
+                .parts()
+                .add(new Part(ByteString.copyFromUtf8(collection), own, contents.ownRoot()));
     }
 
     /** Digests so many pages more, at most; tells whether all are. Those that have not changed since the last time cost next to nothing. */
@@ -55,16 +60,16 @@ public final class FrozenState {
     public StateImage image() {
         StateSummary.Builder summary =
                 StateSummary.newBuilder().setSequence(sequence).setChainHead(chainHead.bytes());
-        int from = 0;
-        for (int i = 0; i < spaces.size(); i++) {
-            TreeMap<String, Digest> all = new TreeMap<>(roots.get(i));
-            for (CollectionSummary collection : spaces.get(i).getCollectionsList()) {
-                int end = from + collection.getPages();
-                List<Page> own = pages.subList(from, end);
-                all.computeIfAbsent(collection.getName(), unused -> ReplicatedCollection.digestOf(own));
-                from = end;
+        for (Space space : spaces) {
+            SpaceSummary.Builder described = SpaceSummary.newBuilder().setName(space.name());
+            Digest.Hasher root = Digest.hasher();
+            for (Part part : space.parts()) {
+                described.addCollections(CollectionSummary.newBuilder()
+                        .setNameBytes(part.name())
+                        .setPages(part.pages().size()));
+                SpaceRoots.add(root, part.name(), part.ownRoot().orElseGet(part.pages()::digest));
             }
-            summary.addSpaces(spaces.get(i).setRoot(SpaceRoots.rootOf(all).bytes()));
+            summary.addSpaces(described.setRoot(root.digest().bytes()));
         }
         ByteString bytes = summary.build().toByteString();
         return new StateImage(bytes, pages);

@@ -258,6 +258,9 @@ public final class Leases<K extends Comparable<K>> {
      * that was taken before the group knew the time is used now.
      */
     public List<K> lapsed(long nowMicros, int most) {
+        if (uses.size() == 0 || uses.view().firstKey().micros > Math.max(0, nowMicros - terms.idleMicros)) {
+            return List.of();
+        }
         List<K> timeless = uses.view().keySet().stream()
                 .takeWhile(use -> use.micros == 0)
                 .map(Use::key)

@@ -1,7 +1,10 @@
 package org.kingcobra.bft.state;
 
 import com.google.protobuf.ByteString;
+import java.util.AbstractList;
+import java.util.List;
 import java.util.Objects;
+import java.util.RandomAccess;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
@@ -106,5 +109,40 @@ public final class Page {
     @Override
     public String toString() {
         return "page " + digest().abbreviated();
+    }
+
+    /** Pages that remember their common digest, so that an unchanged collection costs a checkpoint no hashing. */
+    static final class PageList extends AbstractList<Page> implements RandomAccess {
+        private final Page[] pages;
+        private @Nullable Digest digest;
+
+        PageList(Page... pages) {
+            this.pages = pages;
+        }
+
+        @Override
+        public Page get(int index) {
+            return pages[index];
+        }
+
+        @Override
+        public int size() {
+            return pages.length;
+        }
+
+        static PageList copyOf(List<Page> pages) {
+            return pages instanceof PageList same ? same : new PageList(pages.toArray(new Page[0]));
+        }
+
+        Digest digest() {
+            if (digest == null) {
+                Digest.Hasher hasher = Digest.hasher().add(pages.length);
+                for (Page page : pages) {
+                    hasher.add(page.digest());
+                }
+                digest = hasher.digest();
+            }
+            return digest;
+        }
     }
 }

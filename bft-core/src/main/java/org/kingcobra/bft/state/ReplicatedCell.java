@@ -2,13 +2,14 @@ package org.kingcobra.bft.state;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.state.Page.PageList;
 
 /** One immutable value. */
 public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Undoable {
     private final Journal journal;
     private final Codec<V> codec;
     private V value;
-    private @Nullable Page page;
+    private @Nullable PageList page;
 
     ReplicatedCell(Journal journal, Codec<V> codec, V initial) {
         this.journal = journal;
@@ -41,9 +42,9 @@ public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Un
     @Override
     public List<Page> pages() {
         if (page == null) {
-            page = Page.of(codec.encode(value));
+            page = new PageList(Page.of(codec.encode(value)));
         }
-        return List.of(page);
+        return page;
     }
 
     @Override

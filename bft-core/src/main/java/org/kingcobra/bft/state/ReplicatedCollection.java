@@ -3,6 +3,7 @@ package org.kingcobra.bft.state;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page.PageList;
 
 /** One named part of a service's state. */
 public interface ReplicatedCollection {
@@ -27,10 +28,6 @@ public interface ReplicatedCollection {
 
     /** A digest over the digests of pages, which are brought up to date. */
     static Digest digestOf(List<Page> pages) {
-        Digest.Hasher hasher = Digest.hasher().add(pages.size());
-        for (Page page : pages) {
-            hasher.add(page.digest());
-        }
-        return hasher.digest();
+        return PageList.copyOf(pages).digest();
     }
 }

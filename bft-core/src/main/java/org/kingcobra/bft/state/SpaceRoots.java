@@ -41,9 +41,13 @@ public record SpaceRoots(Map<String, Digest> byCollection) {
     /** As {@link #root()} of these, which are in order of name. */
     static Digest rootOf(Map<String, Digest> byCollection) {
         Digest.Hasher hasher = Digest.hasher();
-        byCollection.forEach(
-                (name, root) -> hasher.addSized(ByteString.copyFromUtf8(name)).add(root));
+        byCollection.forEach((name, root) -> add(hasher, ByteString.copyFromUtf8(name), root));
         return hasher.digest();
+    }
+
+    /** Feeds the next collection into the root of its space. */
+    static void add(Digest.Hasher space, ByteString name, Digest root) {
+        space.addSized(name).add(root);
     }
 
     public Optional<Digest> of(String collection) {

@@ -94,10 +94,13 @@ final class ClientWindows implements ReplicatedCollection {
             changing(anybody);
         }
         anybody.changesAt(batch, rules.window());
-        List<Loss> past =
-                lost.keySet().stream().filter(loss -> loss.sequence() <= upTo).toList();
-        past.forEach(lost::remove);
-        past.forEach(pages::changed);
+        if (!lost.isEmpty()) {
+            List<Loss> past = lost.keySet().stream()
+                    .filter(loss -> loss.sequence() <= upTo)
+                    .toList();
+            past.forEach(lost::remove);
+            past.forEach(pages::changed);
+        }
         forgetHistories(upTo);
     }
 

@@ -21,9 +21,13 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
     /** What files begin with; the other frames of a log begin with its salt. */
     static final long OPENING = 0x4b696e67436f6272L;
 
+    /** A larger payload is joined to its header without a copy. */
+    private static final int COPIED_BYTES_MAX = 1024;
+
     static Frame of(FrameKind kind, long position, int previous, ByteString payload) {
         CRC32C crc = new CRC32C();
-        crc.update(header(0, kind, payload.size(), position, previous).flip());
+        crc.update(header(ByteBuffer.allocate(HEADER_BYTES).putLong(0), kind, payload.size(), position, previous)
+                .flip());
         ByteStrings.feed(payload, crc::update);
         return new Frame(kind, position, previous, (int) crc.getValue(), payload);
     }
@@ -33,18 +37,19 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
     }
 
     ByteString encode(long magic) {
-        ByteBuffer header = header(magic, kind, payload.size(), position, previous);
-        header.putInt(checksum).flip();
-        return UnsafeByteOperations.unsafeWrap(header).concat(payload);
+        boolean isCopied = payload.size() <= COPIED_BYTES_MAX;
+        byte[] frame = new byte[isCopied ? bytes() : HEADER_BYTES];
+        header(ByteBuffer.wrap(frame).putLong(magic), kind, payload.size(), position, previous)
+                .putInt(checksum);
+        if (!isCopied) {
+            return UnsafeByteOperations.unsafeWrap(frame).concat(payload);
+        }
+        payload.copyTo(frame, HEADER_BYTES);
+        return UnsafeByteOperations.unsafeWrap(frame);
     }
 
-    private static ByteBuffer header(long magic, FrameKind kind, int length, long position, int previous) {
-        return ByteBuffer.allocate(HEADER_BYTES)
-                .putLong(magic)
-                .put(kind.code())
-                .putInt(length)
-                .putLong(position)
-                .putInt(previous);
+    private static ByteBuffer header(ByteBuffer afterMagic, FrameKind kind, int length, long position, int previous) {
+        return afterMagic.put(kind.code()).putInt(length).putLong(position).putInt(previous);
     }
 
     /** The frame that begins at an offset, if an intact one does. */

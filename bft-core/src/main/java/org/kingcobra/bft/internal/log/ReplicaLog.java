@@ -238,6 +238,13 @@ public final class ReplicaLog {
         check(upTo <= writes, "a sync of %s writes of %s", upTo, writes);
         synced = Math.max(synced, upTo);
         markProgress(upTo);
+        if (!unsyncedSnapshots.isEmpty()) {
+            settleSnapshots();
+        }
+        deleteWhatIsDue();
+    }
+
+    private void settleSnapshots() {
         Map<Long, Unsynced> arrived = new TreeMap<>(unsyncedSnapshots);
         arrived.values().removeIf(snapshot -> snapshot.writes() > synced);
         arrived.forEach((sequence, snapshot) -> {
@@ -247,7 +254,6 @@ public final class ReplicaLog {
         if (!arrived.isEmpty()) {
             dropOldSnapshots();
         }
-        deleteWhatIsDue();
     }
 
     private void markProgress(long upTo) {
@@ -258,18 +264,18 @@ public final class ReplicaLog {
             marks.mark(writer.index(), markedFrame);
             writes++;
         }
-        framesAtSync.headMap(upTo, true).clear();
+        while (!framesAtSync.isEmpty() && framesAtSync.firstKey() <= upTo) {
+            framesAtSync.pollFirstEntry();
+        }
     }
 
     private void dropOldSnapshots() {
         while (syncedSnapshots.size() > SNAPSHOTS_KEPT) {
             syncedSnapshots.pollFirstEntry();
         }
-        long oldestKept = syncedSnapshots.firstKey();
-        boolean areEnough = syncedSnapshots.size() == SNAPSHOTS_KEPT;
-        snapshots.sequences().headSet(oldestKept).stream()
-                .filter(sequence -> areEnough)
-                .forEach(this::drop);
+        if (syncedSnapshots.size() == SNAPSHOTS_KEPT) {
+            snapshots.sequences().headSet(syncedSnapshots.firstKey()).forEach(this::drop);
+        }
     }
 
     private void deleteWhatIsDue() {

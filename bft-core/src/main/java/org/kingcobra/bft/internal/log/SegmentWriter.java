@@ -27,6 +27,7 @@ final class SegmentWriter {
     private long marked;
     private final long start;
     private boolean isOpen;
+    private String openFile = "";
     private boolean hasBegun;
 
     SegmentWriter(Storage storage, LogSettings settings, LogEnd end) {
@@ -70,7 +71,7 @@ final class SegmentWriter {
             }
         }
         Frame frame = chain.next(FrameKind.RECORD, LogRecordCodec.encode(entry));
-        Storage.Outcome outcome = storage.append(file(index), frame.encode(salt));
+        Storage.Outcome outcome = storage.append(openFile, frame.encode(salt));
         if (outcome == Storage.Outcome.WRITTEN) {
             chain = Chain.endingIn(frame);
             bytes += frame.bytes();
@@ -96,6 +97,7 @@ final class SegmentWriter {
             chain = Chain.endingIn(opening);
             begin = newBegin;
             index = next;
+            openFile = file(next);
             bytes = opening.bytes();
             segments.put(index, 0L);
             segments.headMap(begin).clear();
@@ -173,11 +175,12 @@ final class SegmentWriter {
 
     /** The first segment that is needed where everything up to a sequence is not. */
     private long firstNeededBehind(long sequence) {
-        return segments.entrySet().stream()
-                .filter(segment -> segment.getValue() > sequence)
-                .mapToLong(Map.Entry::getKey)
-                .findFirst()
-                .orElse(index + 1);
+        for (Map.Entry<Long, Long> segment : segments.entrySet()) {
+            if (segment.getValue() > sequence) {
+                return segment.getKey();
+            }
+        }
+        return index + 1;
     }
 
     static String file(long segment) {

@@ -1,8 +1,10 @@
 package org.kingcobra.bft.internal.log;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.CertificateCodec;
 import org.kingcobra.bft.internal.wire.SnapshotProto;
@@ -67,10 +68,9 @@ final class SnapshotFiles {
         files.add(name(sequence));
         NavigableSet<Long> used = uses.remove(sequence);
         if (used != null) {
-            used.stream()
-                    .filter(file -> uses.values().stream().noneMatch(others -> others.contains(file)))
-                    .map(file -> LogFiles.name(LogFiles.PAGES, file))
-                    .forEach(files::add);
+            TreeSet<Long> unused = new TreeSet<>(used);
+            uses.values().forEach(unused::removeAll);
+            unused.forEach(file -> files.add(LogFiles.name(LogFiles.PAGES, file)));
         }
         return files;
     }
@@ -101,39 +101,41 @@ final class SnapshotFiles {
     /** One snapshot that is being written. */
     private final class Writing {
         private final Recovered.Snapshot snapshot;
-        private final LinkedHashMap<Digest, Page> distinct = new LinkedHashMap<>();
-        private final LinkedHashMap<Digest, Place> written = new LinkedHashMap<>();
+        private final LinkedHashMap<Digest, Place> written;
+
+        /** The bytes that this snapshot needs of each older file. */
+        private final TreeMap<Long, Long> needed = new TreeMap<>();
+
         private final TreeMap<Long, Long> newFiles = new TreeMap<>();
         private Chain chain = Chain.START;
+        private String openFile = "";
 
         Writing(Recovered.Snapshot snapshot) {
             this.snapshot = snapshot;
-            snapshot.state().pages().forEach(page -> distinct.put(page.digest(), page));
+            this.written = Maps.newLinkedHashMapWithExpectedSize(
+                    snapshot.state().pages().size());
         }
 
         Storage.Outcome write() {
-            Storage.Outcome outcome = append(digest -> !places.containsKey(digest));
-            if (outcome == Storage.Outcome.WRITTEN) {
-                Set<Long> givenUp = givenUp();
-                outcome = append(digest -> !written.containsKey(digest)
-                        && givenUp.contains(place(digest).file()));
+            List<Page> old = new ArrayList<>();
+            for (Page page : snapshot.state().pages()) {
+                Place place = places.get(page.digest());
+                if (place == null && !written.containsKey(page.digest())) {
+                    Storage.Outcome outcome = append(page);
+                    if (outcome != Storage.Outcome.WRITTEN) {
+                        return outcome;
+                    }
+                } else if (place != null && written.put(page.digest(), place) == null) {
+                    old.add(page);
+                    needed.merge(place.file(), (long) place.bytes(), Long::sum);
+                }
             }
-            distinct.keySet().forEach(digest -> written.computeIfAbsent(digest, places::get));
+            Storage.Outcome outcome = needed.keySet().removeAll(givenUp()) ? move(old) : Storage.Outcome.WRITTEN;
             return outcome == Storage.Outcome.WRITTEN ? writeHead() : outcome;
-        }
-
-        private Place place(Digest digest) {
-            return Objects.requireNonNull(places.get(digest));
         }
 
         /** Files of which half is out of date, or that are no larger than all that is newer. */
         private Set<Long> givenUp() {
-            TreeMap<Long, Long> needed = new TreeMap<>();
-            for (Digest digest : distinct.keySet()) {
-                if (!written.containsKey(digest)) {
-                    needed.merge(place(digest).file(), (long) place(digest).bytes(), Long::sum);
-                }
-            }
             long newer = newFiles.values().stream().mapToLong(bytes -> bytes).sum();
             TreeSet<Long> givenUp = new TreeSet<>();
             for (Map.Entry<Long, Long> file : needed.descendingMap().entrySet()) {
@@ -146,9 +148,11 @@ final class SnapshotFiles {
             return givenUp;
         }
 
-        private Storage.Outcome append(Predicate<Digest> which) {
-            for (Map.Entry<Digest, Page> page : distinct.entrySet()) {
-                Storage.Outcome outcome = which.test(page.getKey()) ? append(page.getValue()) : Storage.Outcome.WRITTEN;
+        /** Writes again those pages whose files were given up. */
+        private Storage.Outcome move(List<Page> old) {
+            for (Page page : old) {
+                long file = Objects.requireNonNull(places.get(page.digest())).file();
+                Storage.Outcome outcome = needed.containsKey(file) ? Storage.Outcome.WRITTEN : append(page);
                 if (outcome != Storage.Outcome.WRITTEN) {
                     return outcome;
                 }
@@ -159,6 +163,7 @@ final class SnapshotFiles {
         private Storage.Outcome append(Page page) {
             if (newFiles.isEmpty() || newFiles.lastEntry().getValue() >= FILE_BYTES) {
                 lastFile++;
+                openFile = LogFiles.name(LogFiles.PAGES, lastFile);
                 newFiles.put(lastFile, 0L);
                 chain = Chain.START;
             }
@@ -166,12 +171,12 @@ final class SnapshotFiles {
             chain = Chain.endingIn(frame);
             newFiles.merge(lastFile, (long) frame.bytes(), Long::sum);
             written.put(page.digest(), new Place(lastFile, frame.bytes()));
-            return storage.append(LogFiles.name(LogFiles.PAGES, lastFile), frame.encode(Frame.OPENING));
+            return storage.append(openFile, frame.encode(Frame.OPENING));
         }
 
         Set<Long> files() {
-            TreeSet<Long> files = new TreeSet<>();
-            written.values().forEach(place -> files.add(place.file()));
+            TreeSet<Long> files = new TreeSet<>(needed.navigableKeySet());
+            files.addAll(newFiles.keySet());
             return files;
         }
 
@@ -190,11 +195,11 @@ final class SnapshotFiles {
             Storage.Outcome outcome = storage.append(file, frame.encode(Frame.OPENING));
             int each = PIECE_BYTES / Digest.BYTES;
             for (int from = 0; from < pages.size() && outcome == Storage.Outcome.WRITTEN; from += each) {
-                ByteString digests =
-                        ByteString.copyFrom(pages.subList(from, Math.min(from + each, pages.size())).stream()
-                                .map(page -> page.digest().bytes())
-                                .toList());
-                frame = Chain.endingIn(frame).next(FrameKind.PIECE, digests);
+                byte[] digests = new byte[Math.min(each, pages.size() - from) * Digest.BYTES];
+                for (int at = 0; at < digests.length; at += Digest.BYTES) {
+                    pages.get(from + at / Digest.BYTES).digest().bytes().copyTo(digests, at);
+                }
+                frame = Chain.endingIn(frame).next(FrameKind.PIECE, UnsafeByteOperations.unsafeWrap(digests));
                 outcome = storage.append(file, frame.encode(Frame.OPENING));
             }
             return outcome;

@@ -10,6 +10,8 @@ import java.util.Optional;
  */
 final class SyncMarks {
     private final Storage storage;
+    private long openSegment = -1;
+    private String openFile = "";
 
     SyncMarks(Storage storage) {
         this.storage = storage;
@@ -18,7 +20,11 @@ final class SyncMarks {
     /** Best effort: a mark that is not written is made up for by the next. */
     void mark(long segment, long position) {
         Frame mark = Frame.of(FrameKind.MARK, position, 0, ByteString.EMPTY);
-        storage.hint(LogFiles.name(LogFiles.MARKS, segment), mark.encode(Frame.OPENING));
+        if (segment != openSegment) {
+            openSegment = segment;
+            openFile = LogFiles.name(LogFiles.MARKS, segment);
+        }
+        storage.hint(openFile, mark.encode(Frame.OPENING));
     }
 
     NavigableSet<Long> files() {

@@ -40,11 +40,11 @@ public record Snapshot(Certificate checkpoint, StateImage state, List<Page> inde
 
     /** What is signed of a state. */
     public static Manifest manifest(StateImage state, List<Page> index) {
-        return new Manifest(
-                state.summary(),
-                state.pages().size(),
-                (index.isEmpty() ? state.pages() : index)
-                        .stream().map(Page::digest).toList());
+        List<Digest> digests = new ArrayList<>();
+        for (Page page : index.isEmpty() ? state.pages() : index) {
+            digests.add(page.digest());
+        }
+        return new Manifest(state.summary(), state.pages().size(), digests);
     }
 
     public Manifest manifest() {
