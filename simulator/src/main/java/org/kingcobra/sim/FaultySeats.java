@@ -54,7 +54,7 @@ final class FaultySeats {
     }
 
     private boolean isAmnesiac(int seat) {
-        if (!amnesiac.containsKey(seat)) {
+        if (amnesiac.isEmpty() || !amnesiac.containsKey(seat)) {
             return false;
         }
         Optional<Digest> seated = seatedForGood.apply(seat);

@@ -1,5 +1,6 @@
 package org.kingcobra.sim;
 
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -28,7 +29,7 @@ final class MarkObserver implements Observer {
     private final SimGroup group;
     private final int checkpointInterval;
     /** Seats that have said nothing since they started. */
-    private final TreeSet<Integer> silent = new TreeSet<>();
+    private final BitSet silent = new BitSet();
     /** Seats that stand still since their disks take nothing. */
     private final TreeSet<Integer> stuck = new TreeSet<>();
 
@@ -44,12 +45,13 @@ final class MarkObserver implements Observer {
 
     @Override
     public void began(long atMicros, int seat, Incarnation incarnation) {
-        silent.add(seat);
+        silent.set(seat);
     }
 
     @Override
     public void sent(long atMicros, int from, int to, SimMessage message) {
-        boolean isFirst = silent.remove(from);
+        boolean isFirst = silent.get(from);
+        silent.clear(from);
         if (message instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
             said(atMicros, ordering.message());
             if (isFirst && ordering.message() instanceof Message.Stop stop) {

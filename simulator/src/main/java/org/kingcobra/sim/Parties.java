@@ -2,7 +2,9 @@ package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
@@ -43,6 +45,7 @@ final class Parties {
     private final Membership membership;
     private final CheckedEnvelopes envelopes;
     private final HostRules rules;
+    private final Map<ByteString, Digest> digests = new HashMap<>(); // never iterated
 
     Parties(long seed, SimGroup.Shape shape) {
         RandomStream random = RandomStream.named(seed, "keys");
@@ -109,6 +112,11 @@ final class Parties {
     /** What is an envelope; the answer is the same for all replicas, so it is worked out once. */
     CheckedEnvelopes envelopes() {
         return envelopes;
+    }
+
+    /** Of an envelope; invariants ask for it after every batch. */
+    Digest digest(ByteString envelope) {
+        return digests.computeIfAbsent(envelope, Digest::of);
     }
 
     HostRules rules() {

@@ -1,11 +1,10 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -32,10 +31,11 @@ import org.kingcobra.sim.check.Violation;
 final class RunChecks implements Observer {
     private final SimGroup group;
     private final Checks checks;
-    private final Map<Integer, Message> latest = new HashMap<>(); // never iterated
+    private final @Nullable Message[] latest;
 
     RunChecks(SimGroup group) {
         this.group = group;
+        this.latest = new Message[group.seats()];
         Facts facts = new Facts(
                 group.seats(),
                 group.settings(),
@@ -77,7 +77,9 @@ final class RunChecks implements Observer {
 
     /** Not the same to the next peer. */
     private boolean isNews(int from, Message message) {
-        return latest.put(from, message) != message;
+        boolean isNews = latest[from] != message;
+        latest[from] = message;
+        return isNews;
     }
 
     @Override

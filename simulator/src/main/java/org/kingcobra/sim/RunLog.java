@@ -34,7 +34,9 @@ final class RunLog {
 
     /** Something that those who watch are to know, and that changes nothing. */
     void tell(Consumer<Observer> event) {
-        observers.forEach(event);
+        for (Observer observer : observers) {
+            event.accept(observer);
+        }
     }
 
     private long now() {

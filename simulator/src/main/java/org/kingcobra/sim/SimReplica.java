@@ -189,7 +189,7 @@ final class SimReplica {
 
     /** Whether nothing of an envelope is left to be executed; also while it is down. */
     boolean isSpent(ByteString envelope) {
-        return node.isEmpty() || validation.isSpent(envelope, Digest.of(envelope));
+        return node.isEmpty() || validation.isSpent(envelope, group.parties().digest(envelope));
     }
 
     @Override

@@ -29,6 +29,8 @@ public final class Simulation {
 
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
 
+    private static final Observer NOBODY = new Observer() {};
+
     private Simulation() {}
 
     /** The scenario of a seed, by the default generator. */
@@ -78,7 +80,7 @@ public final class Simulation {
 
     /** Runs it with a workload of the caller's own, in the size that the scenario says. */
     public static SimReport run(Scenario scenario, Workload workload) {
-        return run(scenario, workload, new Observer() {});
+        return run(scenario, workload, NOBODY);
     }
 
     /** As {@link #run(Scenario, Workload)}, watched by somebody. */
@@ -94,7 +96,9 @@ public final class Simulation {
         RunChecks checks = new RunChecks(group);
         group.observe(checks);
         group.observe(new MarkObserver(group));
-        group.observe(watcher);
+        if (watcher != NOBODY) {
+            group.observe(watcher);
+        }
         FaultInjector injector = new FaultInjector(group, scenario.beyondBudget());
         injector.schedule(scenario.plan().faults());
         group.start();

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.check;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -30,8 +32,8 @@ final class Blame implements Check {
 
     /** What a client was told in answer to one question. */
     private static final class Answers {
-        private final Set<Said> all = new HashSet<>(); // never iterated
-        private final Map<Integer, Integer> different = new HashMap<>(); // never iterated
+        /** The different replies of each replica. */
+        private final ListMultimap<Integer, SignedReply> different = ArrayListMultimap.create(); // never iterated
         /** By sequence, who says what of it. */
         private final TreeMap<Long, Map<Place, List<Said>>> told = new TreeMap<>();
 
@@ -39,8 +41,8 @@ final class Blame implements Check {
 
         void add(int from, SignedReply reply, Attestation attestation) {
             Said said = new Said(from, reply);
-            if (all.add(said)) {
-                different.merge(from, 1, Integer::sum);
+            if (!different.containsEntry(from, reply)) {
+                different.put(from, reply);
                 told.computeIfAbsent(attestation.getSequence(), any -> new LinkedHashMap<>())
                         .computeIfAbsent(
                                 new Place(attestation.getChainHead(), attestation.getRoot()), any -> new ArrayList<>())
@@ -107,7 +109,7 @@ final class Blame implements Check {
     }
 
     private void owes(long atMicros, Question question, Answers answers, int faulty, long sequence) {
-        if (answers.different.getOrDefault(faulty, 0) < ToldAnswers.ANSWERS_PER_REPLICA_MAX) {
+        if (answers.different.get(faulty).size() < ToldAnswers.ANSWERS_PER_REPLICA_MAX) {
             String what = "client " + question.node() + " was told of operation " + question.first()
                     + " what f+1 replicas contradict, by replica " + faulty + ", and does not blame it";
             owed.putIfAbsent(

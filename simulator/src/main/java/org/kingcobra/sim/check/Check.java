@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -22,6 +23,15 @@ import org.kingcobra.bft.model.Digest;
 public interface Check {
     /** The holder of a client's key has signed an envelope, and may send it from now on. */
     default void signed(Signed event) {}
+
+    /** A replica says something to one peer or several, perhaps not for the first time. */
+    default void said(long atMicros, int seat, Message message) {}
+
+    /** An envelope has come to a replica from the client that signed it. */
+    default void arrived(int seat, ByteString envelope) {}
+
+    /** A message of a replica that misbehaves has reached a correct one. */
+    default void heard(long atMicros, int seat, Message message) {}
 
     /** A replica starts with what its disk holds. */
     default void began(long atMicros, int seat, Incarnation incarnation) {}

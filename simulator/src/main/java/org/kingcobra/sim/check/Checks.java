@@ -1,12 +1,17 @@
 package org.kingcobra.sim.check;
 
-import com.google.common.collect.FluentIterable;
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
@@ -17,12 +22,27 @@ import org.kingcobra.bft.internal.replica.ResourceUsage;
  * All invariants of a run, told of everything that happens. What faulty replicas say about themselves is not passed on: nothing is promised
  * of them.
  */
-public final class Checks implements MessageCheck {
+public final class Checks implements Check {
+    private static final List<String> EVENTS =
+            Stream.of(Check.class.getMethods()).map(Method::getName).toList();
+    private static final ClassValue<List<String>> OVERRIDDEN = new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .filter(method -> method.getDeclaringClass() != Check.class)
+                    .map(Method::getName)
+                    .filter(EVENTS::contains)
+                    .distinct()
+                    .toList();
+        }
+    };
+
     private final Facts facts;
     private final Violations findings = new Violations();
     private final Asked asked = new Asked();
-    private final ImmutableList<Check> invariants;
-    private final ImmutableList<MessageCheck> ofMessages;
+
+    /** For each event, the invariants that override its method: most ignore most events. Never iterated. */
+    private final Map<String, List<Check>> listeners = new HashMap<>();
 
     /**
      * @param tags of the services that are mounted
@@ -37,7 +57,7 @@ public final class Checks implements MessageCheck {
                 history,
                 new Reexecution.Services(tags, facts.places(), model, facts.signedByReplicas(), clock),
                 findings);
-        invariants = ImmutableList.<Check>builder()
+        List<Check> invariants = ImmutableList.<Check>builder()
                 .add(new Agreement(history, findings)) // first: it writes the history
                 .add(clock) // it must know what was told before that is executed
                 .add(reexecution)
@@ -56,7 +76,12 @@ public final class Checks implements MessageCheck {
                 .add(new Punctuality(facts, findings))
                 .addAll(further.apply(findings, reexecution))
                 .build();
-        ofMessages = FluentIterable.from(invariants).filter(MessageCheck.class).toList();
+        EVENTS.forEach(event -> listeners.put(event, new ArrayList<>()));
+        for (Check invariant : invariants) {
+            OVERRIDDEN
+                    .get(invariant.getClass())
+                    .forEach(event -> listeners(event).add(invariant));
+        }
     }
 
     /** In the order in which they were found. */
@@ -64,125 +89,161 @@ public final class Checks implements MessageCheck {
         return findings.list();
     }
 
-    private void tell(Consumer<Check> event) {
-        invariants.forEach(event);
+    private List<Check> listeners(String event) {
+        return requireNonNull(listeners.get(event), event);
     }
 
-    /** Of one that has forgotten something, too. */
-    private void tellOfHonest(int seat, Consumer<Check> event) {
-        if (facts.isHonest(seat)) {
-            tell(event);
-        }
+    /** Also of an amnesiac replica. */
+    private List<Check> ifHonest(int seat, String event) {
+        return facts.isHonest(seat) ? listeners(event) : List.of();
     }
 
-    private void tellOf(int seat, Consumer<Check> event) {
-        if (facts.isCorrect(seat)) {
-            tell(event);
-        }
+    private List<Check> ifCorrect(int seat, String event) {
+        return facts.isCorrect(seat) ? listeners(event) : List.of();
     }
 
     @Override
     public void signed(Signed event) {
         asked.add(event);
-        tell(invariant -> invariant.signed(event));
+        for (Check invariant : listeners("signed")) {
+            invariant.signed(event);
+        }
     }
 
     /** Of faulty replicas, too, as far as they keep to the protocol: others' votes may rest on theirs. */
     @Override
     public void said(long atMicros, int seat, Message message) {
-        ofMessages.forEach(invariant -> invariant.said(atMicros, seat, message));
+        for (Check invariant : listeners("said")) {
+            invariant.said(atMicros, seat, message);
+        }
     }
 
     @Override
     public void arrived(int seat, ByteString envelope) {
-        ofMessages.forEach(invariant -> invariant.arrived(seat, envelope));
+        for (Check invariant : listeners("arrived")) {
+            invariant.arrived(seat, envelope);
+        }
     }
 
     @Override
     public void began(long atMicros, int seat, Incarnation incarnation) {
-        tell(invariant -> invariant.began(atMicros, seat, incarnation));
+        for (Check invariant : listeners("began")) {
+            invariant.began(atMicros, seat, incarnation);
+        }
     }
 
     @Override
     public void executed(Executed event) {
-        tellOfHonest(event.seat(), invariant -> invariant.executed(event));
+        for (Check invariant : ifHonest(event.seat(), "executed")) {
+            invariant.executed(event);
+        }
     }
 
     @Override
     public void judged(Judged event) {
-        tellOfHonest(event.seat(), invariant -> invariant.judged(event));
+        for (Check invariant : ifHonest(event.seat(), "judged")) {
+            invariant.judged(event);
+        }
     }
 
     @Override
     public void summarised(Summarised event) {
-        tellOfHonest(event.seat(), invariant -> invariant.summarised(event));
+        for (Check invariant : ifHonest(event.seat(), "summarised")) {
+            invariant.summarised(event);
+        }
     }
 
     @Override
     public void restored(Restored event) {
-        tellOfHonest(event.seat(), invariant -> invariant.restored(event));
+        for (Check invariant : ifHonest(event.seat(), "restored")) {
+            invariant.restored(event);
+        }
     }
 
     @Override
     public void stabilised(long atMicros, int seat, long sequence) {
-        tellOfHonest(seat, invariant -> invariant.stabilised(atMicros, seat, sequence));
+        for (Check invariant : ifHonest(seat, "stabilised")) {
+            invariant.stabilised(atMicros, seat, sequence);
+        }
     }
 
     @Override
     public void crashed(long atMicros, int seat) {
-        tellOfHonest(seat, invariant -> invariant.crashed(atMicros, seat));
+        for (Check invariant : ifHonest(seat, "crashed")) {
+            invariant.crashed(atMicros, seat);
+        }
     }
 
     @Override
     public void answered(Answered event) {
-        tell(invariant -> invariant.answered(event));
+        for (Check invariant : listeners("answered")) {
+            invariant.answered(event);
+        }
     }
 
     @Override
     public void told(Told event) {
-        tell(invariant -> invariant.told(event));
+        for (Check invariant : listeners("told")) {
+            invariant.told(event);
+        }
     }
 
     @Override
     public void read(Read event) {
-        tell(invariant -> invariant.read(event));
+        for (Check invariant : listeners("read")) {
+            invariant.read(event);
+        }
     }
 
     @Override
     public void blamed(long atMicros, int node, ReplicaFault fault) {
-        tell(invariant -> invariant.blamed(atMicros, node, fault));
+        for (Check invariant : listeners("blamed")) {
+            invariant.blamed(atMicros, node, fault);
+        }
     }
 
     @Override
     public void toldClock(long atMicros, int seat, long readingMicros) {
-        tellOfHonest(seat, invariant -> invariant.toldClock(atMicros, seat, readingMicros));
+        for (Check invariant : ifHonest(seat, "toldClock")) {
+            invariant.toldClock(atMicros, seat, readingMicros);
+        }
     }
 
     @Override
     public void reported(long atMicros, int seat, Evidence evidence) {
-        tell(invariant -> invariant.reported(atMicros, seat, evidence));
+        for (Check invariant : listeners("reported")) {
+            invariant.reported(atMicros, seat, evidence);
+        }
     }
 
     @Override
     public void suspected(long atMicros, int seat, int suspect, String why) {
-        tellOf(seat, invariant -> invariant.suspected(atMicros, seat, suspect, why));
+        for (Check invariant : ifCorrect(seat, "suspected")) {
+            invariant.suspected(atMicros, seat, suspect, why);
+        }
     }
 
     @Override
     public void diverged(long atMicros, int seat, long sequence) {
-        tellOf(seat, invariant -> invariant.diverged(atMicros, seat, sequence));
+        for (Check invariant : ifCorrect(seat, "diverged")) {
+            invariant.diverged(atMicros, seat, sequence);
+        }
     }
 
     @Override
     public void heard(long atMicros, int seat, Message message) {
         if (facts.isHonest(seat)) {
-            ofMessages.forEach(invariant -> invariant.heard(atMicros, seat, message));
+            for (Check invariant : listeners("heard")) {
+                invariant.heard(atMicros, seat, message);
+            }
         }
     }
 
     @Override
     public void held(long atMicros, int seat, ResourceUsage usage) {
-        tellOfHonest(seat, invariant -> invariant.held(atMicros, seat, usage));
+        for (Check invariant : ifHonest(seat, "held")) {
+            invariant.held(atMicros, seat, usage);
+        }
     }
 
     @Override
@@ -191,6 +252,8 @@ public final class Checks implements MessageCheck {
                 .filter(standing -> facts.isCorrect(standing.seat()))
                 .toList();
         Ending ofCorrect = new Ending(event.atMicros(), correct, event.unanswered());
-        tell(invariant -> invariant.ended(ofCorrect));
+        for (Check invariant : listeners("ended")) {
+            invariant.ended(ofCorrect);
+        }
     }
 }

@@ -16,7 +16,7 @@ import org.kingcobra.sim.byzantine.Votes;
  * verdict at a sequence, and a membership that was ordered at s decides from s+W on. A replica that errs here seldom does harm in the
  * same run, so the rule is checked and not the harm.
  */
-final class CommonRules implements MessageCheck {
+final class CommonRules implements Check {
     private static final Set<SignedKind> ABOUT_A_SEQUENCE =
             EnumSet.of(SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT);
 

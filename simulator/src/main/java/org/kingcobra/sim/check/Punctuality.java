@@ -2,6 +2,7 @@ package org.kingcobra.sim.check;
 
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,10 +21,10 @@ import org.kingcobra.bft.internal.order.Vote;
  * accord has waited a leader timeout, by its own clock, for one of these: an envelope that came to it, a sequence on which it voted, a
  * membership that is to end, or the start of the regency. It asks of its own accord unless f+1 others, or the leader, have asked before.
  */
-final class Punctuality implements MessageCheck {
+final class Punctuality implements Check {
     /** What one replica waits for, and since when by its own clock. */
     private static final class Waiting {
-        private final Map<ByteString, Long> envelopes = new HashMap<>(); // its order is of no account
+        private final Map<ByteString, Long> envelopes = new LinkedHashMap<>();
         private final TreeMap<Long, Long> voted = new TreeMap<>();
         private long executed;
         private long changeSince = Long.MAX_VALUE;
@@ -55,7 +56,7 @@ final class Punctuality implements MessageCheck {
 
     @Override
     public void arrived(int seat, ByteString envelope) {
-        if (!facts.seats().isSpent(seat, envelope)) {
+        if (!seats.get(seat).envelopes.containsKey(envelope) && !facts.seats().isSpent(seat, envelope)) {
             seats.get(seat).envelopes.putIfAbsent(envelope, now(seat));
         }
     }
@@ -112,10 +113,14 @@ final class Punctuality implements MessageCheck {
 
     private boolean hasWaitedLong(int seat) {
         Waiting waiting = seats.get(seat);
-        return isLong(seat, waiting.changeSince)
-                || isLong(seat, waiting.startSince)
-                || waiting.voted.values().stream().anyMatch(since -> isLong(seat, since))
-                || waiting.envelopes.values().stream().anyMatch(since -> isLong(seat, since));
+        long oldest = Math.min(waiting.changeSince, waiting.startSince);
+        for (long since : waiting.voted.values()) {
+            oldest = Math.min(oldest, since);
+        }
+        for (long since : waiting.envelopes.values()) {
+            oldest = Math.min(oldest, since);
+        }
+        return isLong(seat, oldest);
     }
 
     @Override

@@ -1,14 +1,17 @@
 package org.kingcobra.sim.kernel;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.log.Storage;
 
 /**
@@ -30,7 +33,24 @@ public final class SimDisk implements Storage {
     private static final String PAGES = "pages-";
 
     /** What was written when a sync was asked for. */
-    private record Content(long run, long number, SortedMap<String, ByteString> files) {}
+    private record Content(long run, long number, NavigableMap<String, Writes> files) {}
+
+    /** A file as the chain of its writes. Few files are ever read, so their bytes are joined only then. */
+    private record Writes(@Nullable Writes before, ByteString last, int size) {
+        static final Writes NONE = of(ByteString.EMPTY);
+
+        static Writes of(ByteString bytes) {
+            return new Writes(null, bytes, bytes.size());
+        }
+
+        ByteString bytes() {
+            byte[] all = new byte[size];
+            for (Writes write = this; write != null; write = write.before) {
+                write.last.copyTo(all, write.size - write.last.size());
+            }
+            return UnsafeByteOperations.unsafeWrap(all);
+        }
+    }
 
     /** Files whose names begin alike. */
     private static final class Kind {
@@ -50,8 +70,8 @@ public final class SimDisk implements Storage {
 
     private final EventQueue queue;
     private final RandomStream random;
-    private SortedMap<String, ByteString> written = new TreeMap<>();
-    private SortedMap<String, ByteString> synced = new TreeMap<>();
+    private NavigableMap<String, Writes> written = new TreeMap<>();
+    private NavigableMap<String, Writes> synced = new TreeMap<>();
     /** When each file was begun, also of those that are gone, which a crash may bring back. */
     private final Map<String, Long> begunMicros = new HashMap<>(); // never iterated
 
@@ -81,11 +101,11 @@ public final class SimDisk implements Storage {
             return Outcome.NO_SPACE;
         }
         ByteString part = failing ? bytes.substring(0, random.below(bytes.size() + 1)) : bytes;
-        ByteString before = written.get(file);
+        Writes before = written.get(file);
         if (before == null) {
             begunMicros.put(file, queue.nowMicros());
         }
-        ByteString after = before == null ? part : before.concat(part);
+        Writes after = before == null ? Writes.of(part) : new Writes(before, part, before.size() + part.size());
         written.put(file, after);
         kind(file).grew(part.size(), after.size());
         failures += failing ? 1 : 0;
@@ -111,12 +131,12 @@ public final class SimDisk implements Storage {
 
     @Override
     public SortedSet<String> files() {
-        return new TreeSet<>(written.keySet());
+        return new TreeSet<>(written.navigableKeySet());
     }
 
     @Override
     public ByteString read(String file) {
-        return written.getOrDefault(file, ByteString.EMPTY);
+        return written.getOrDefault(file, Writes.NONE).bytes();
     }
 
     /** Makes safe what was written so far, and says so later; never, if there is a crash before. A failing disk is asked again. */
@@ -152,7 +172,7 @@ public final class SimDisk implements Storage {
     public DiskUse use() {
         long bytes = 0;
         long oldestMicros = Long.MAX_VALUE;
-        for (Map.Entry<String, ByteString> file : written.entrySet()) {
+        for (Map.Entry<String, Writes> file : written.entrySet()) {
             bytes += file.getValue().size();
             if (!file.getKey().startsWith(PAGES)) {
                 oldestMicros = Math.min(oldestMicros, begunMicros.getOrDefault(file.getKey(), 0L));
@@ -235,7 +255,8 @@ public final class SimDisk implements Storage {
     /** The process dies, and nothing else: all that was written is left, and as safe as it was. */
     public void keepAll() {
         run++;
-        foundAllSynced = written.equals(synced);
+        foundAllSynced =
+                Maps.transformValues(written, Writes::bytes).equals(Maps.transformValues(synced, Writes::bytes));
     }
 
     /** Whether all that was left by the last crash had been synced. */
@@ -249,15 +270,15 @@ public final class SimDisk implements Storage {
      */
     public void tear() {
         run++;
-        TreeMap<String, ByteString> left = new TreeMap<>();
+        TreeMap<String, Writes> left = new TreeMap<>();
         for (String file : allFiles()) {
-            ByteString safe = synced.getOrDefault(file, ByteString.EMPTY);
-            ByteString whole = written.getOrDefault(file, ByteString.EMPTY);
+            ByteString safe = synced.getOrDefault(file, Writes.NONE).bytes();
+            ByteString whole = read(file);
             boolean grew = whole.startsWith(safe);
             ByteString torn = grew ? safe.concat(damaged(part(whole.substring(safe.size())))) : safe;
             boolean isDeleted = synced.containsKey(file) && !written.containsKey(file) && random.below(2) == 0;
             if (!isDeleted && (synced.containsKey(file) || !torn.isEmpty())) {
-                left.put(file, torn);
+                left.put(file, Writes.of(torn));
             }
         }
         settle(left);
@@ -294,7 +315,7 @@ public final class SimDisk implements Storage {
             String file = random.pick(files);
             byte[] bytes = read(file).toByteArray();
             bytes[random.below(bytes.length)] ^= (byte) (1 << random.below(Byte.SIZE));
-            written.put(file, ByteString.copyFrom(bytes));
+            written.put(file, Writes.of(ByteString.copyFrom(bytes)));
         }
         settle(written);
     }
@@ -305,7 +326,7 @@ public final class SimDisk implements Storage {
         for (String file : new ArrayList<>(written.keySet())) {
             ByteString safe = read(file);
             int lost = random.below(Math.min(safe.size(), LOST_MAX_BYTES) + 1);
-            written.put(file, safe.substring(0, safe.size() - lost));
+            written.put(file, Writes.of(safe.substring(0, safe.size() - lost)));
         }
         settle(written);
     }
@@ -316,7 +337,7 @@ public final class SimDisk implements Storage {
         settle(new TreeMap<>());
     }
 
-    private void settle(SortedMap<String, ByteString> left) {
+    private void settle(NavigableMap<String, Writes> left) {
         written = left;
         synced = new TreeMap<>(left);
         foundAllSynced = true;
