@@ -46,6 +46,22 @@ final class OrderingBugs {
                                 "certificateIn(regency, state.membership.size().oneCorrect())")));
     }
 
+    static List<PlantedBug> shortcuts() {
+        return List.of(
+                bug(
+                        "bare-quorum-believed",
+                        "Q unverified votes pass for a certificate",
+                        in("VoteBox", "- invalidMax", "")),
+                bug(
+                        "relayed-vote-believed",
+                        "a link vouches for the votes of other replicas",
+                        in("Voting", "from == vote.replica() &&", "")),
+                bug(
+                        "spare-signature-must-hold",
+                        "one invalid signature spoils a certificate with Q valid ones",
+                        in("Membership", "spare--;", "return false;")));
+    }
+
     static List<PlantedBug> rules() {
         return List.of(
                 bug(

@@ -43,7 +43,8 @@ final class RunChecks implements Observer {
                 new GroupSeats(group),
                 group.parties()::signedByReplica,
                 group.parties()::isSaidBy,
-                group.parties()::proves);
+                group.parties()::proves,
+                group.parties().membership());
         TreeSet<Integer> tags = new TreeSet<>();
         group.session().mounts().forEach(mount -> tags.add(mount.tag()));
         this.checks = new Checks(facts, tags, group.session().model(), group.session()::invariants);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings.Shortcuts;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
@@ -41,6 +42,7 @@ public record Scenario(
     private static final int PART_COUNT = 9;
     private static final int SETTING_COUNT = 8;
     private static final int LOAD_COUNT = 4;
+    private static final int SHORTCUT_COUNT = 3;
 
     public Scenario {
         checkArgument(
@@ -124,15 +126,35 @@ public record Scenario(
 
     private static String text(OrderSettings settings) {
         return Joiner.on('.')
-                .join(
-                        settings.window(),
-                        settings.checkpointInterval(),
-                        settings.batchEnvelopesMax(),
-                        settings.batchBytesMax(),
-                        settings.pendingEnvelopesMax(),
-                        settings.leaderTimeoutMicros(),
-                        settings.statusMicros(),
-                        settings.idleStatusMicros());
+                        .join(
+                                settings.window(),
+                                settings.checkpointInterval(),
+                                settings.batchEnvelopesMax(),
+                                settings.batchBytesMax(),
+                                settings.pendingEnvelopesMax(),
+                                settings.leaderTimeoutMicros(),
+                                settings.statusMicros(),
+                                settings.idleStatusMicros())
+                + text(settings.shortcuts());
+    }
+
+    private static String text(Shortcuts shortcuts) {
+        return shortcuts.equals(Shortcuts.NONE)
+                ? ""
+                : "+"
+                        + Joiner.on('.')
+                                .join(
+                                        shortcuts.lastVoteWaitMicros(),
+                                        shortcuts.inlineBytesMax(),
+                                        shortcuts.growsBatches() ? 1 : 0);
+    }
+
+    private static Shortcuts shortcuts(String text) {
+        List<String> fields = fields(text, SHORTCUT_COUNT, "shortcuts");
+        return new Shortcuts(
+                longNumber(fields.get(0), "a wait for last votes"),
+                number(fields.get(1), "inline bytes"),
+                number(fields.get(2), "whether batches grow") != 0);
     }
 
     private static String text(ClientLoad load) {
@@ -194,7 +216,8 @@ public record Scenario(
     }
 
     private static OrderSettings settings(String text) {
-        List<String> fields = fields(text, SETTING_COUNT, "settings");
+        List<String> halves = Splitter.on('+').limit(2).splitToList(text);
+        List<String> fields = fields(halves.get(0), SETTING_COUNT, "settings");
         return new OrderSettings(
                 number(fields.get(0), "a window"),
                 number(fields.get(1), "a checkpoint interval"),
@@ -203,7 +226,8 @@ public record Scenario(
                 number(fields.get(4), "pending envelopes"),
                 longNumber(fields.get(5), "a leader timeout"),
                 longNumber(fields.get(6), "a status period"),
-                longNumber(fields.get(7), "an idle status period"));
+                longNumber(fields.get(7), "an idle status period"),
+                halves.size() == 1 ? Shortcuts.NONE : shortcuts(halves.get(1)));
     }
 
     private static ClientLoad load(String text) {

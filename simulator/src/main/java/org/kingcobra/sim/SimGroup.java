@@ -64,7 +64,7 @@ final class SimGroup {
         this.seed = seed;
         this.shape = shape;
         parties = new Parties(seed, shape);
-        network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage::corrupted);
+        network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
         network.watch(log::passed);
         session = shape.workload()
                 .begin(parties.setting(queue::nowMicros, shape.deployment().clockMicros()));

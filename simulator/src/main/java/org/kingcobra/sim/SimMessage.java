@@ -7,10 +7,12 @@ import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.kernel.SimNetwork;
 
 /**
  * What travels between nodes. Values travel as they are, since they cannot be changed; where a link corrupts one, it goes through
@@ -26,6 +28,15 @@ public sealed interface SimMessage {
             changed[random.below(changed.length)] ^= (byte) (1 << random.below(Byte.SIZE));
         }
         return read(ByteString.copyFrom(changed));
+    }
+
+    /** Where replicas trust their links, a changed vote is lost, as under TLS. Any other changed message arrives. */
+    static SimNetwork.Corruption<SimMessage> corruption(OrderSettings settings) {
+        boolean areTrusted = settings.shortcuts().trustsLinks();
+        return (message, random) -> message.corrupted(random)
+                .filter(changed -> !(areTrusted
+                        && changed instanceof Ordering ordering
+                        && ordering.message() instanceof Message.Cast));
     }
 
     /** A message of this kind from bytes. */

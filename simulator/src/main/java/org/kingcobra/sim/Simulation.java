@@ -46,7 +46,7 @@ public final class Simulation {
                 replicas,
                 seed,
                 workload.name(),
-                swarm.settings(),
+                swarm.settings().with(Swarm.shortcuts(RandomStream.named(seed, "shortcuts"))),
                 load(random, swarm),
                 swarm.healAtMicros(),
                 false,

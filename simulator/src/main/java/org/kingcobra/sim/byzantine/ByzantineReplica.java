@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
@@ -28,7 +29,10 @@ public final class ByzantineReplica {
     /** How often behaviours take the initiative while a leader would have to do something. */
     private static final int INITIATIVES_PER_TIMEOUT = 10;
 
+    private static final int ENVELOPES_KEPT = 4_096;
+
     private final Place place;
+    private final Map<Digest, ByteString> envelopes = new LinkedHashMap<>();
     private final Seat seat;
     private final Map<Behaviour, Misbehaviour> behaviours = new LinkedHashMap<>();
     private boolean isAwake;
@@ -96,9 +100,33 @@ public final class ByzantineReplica {
 
     /** The honest protocol wants to send this. */
     public void send(int to, Message honest) {
-        seat.see(honest);
-        List<Message> said = falsified(honest, (misbehaviour, message) -> misbehaviour.instead(to, message));
-        said.forEach(message -> place.send(to, message));
+        Message whole = withBatch(honest);
+        if (whole instanceof Message.ProposeDigests && !behaviours.isEmpty()) {
+            return; // The protocol repeats it with its batch.
+        }
+        seat.see(whole);
+        for (Message said : falsified(whole, (misbehaviour, message) -> misbehaviour.instead(to, message))) {
+            boolean isByDigest = honest instanceof Message.ProposeDigests && seat.onceIn(2);
+            place.send(to, isByDigest && said instanceof Message.Propose propose ? propose.inlineUpTo(0) : said);
+        }
+    }
+
+    /** Behaviours see a proposal by digests with its batch, if the envelopes have passed here. */
+    private Message withBatch(Message message) {
+        if (message instanceof Message.ProposeDigests propose
+                && envelopes.keySet().containsAll(propose.envelopes())) {
+            return new Message.Propose(
+                    propose.vote(),
+                    Batch.of(propose.envelopes().stream().map(envelopes::get).toList()));
+        }
+        return message;
+    }
+
+    private void keep(ByteString envelope) {
+        envelopes.put(Digest.of(envelope), envelope);
+        if (envelopes.size() > ENVELOPES_KEPT) {
+            envelopes.remove(envelopes.keySet().iterator().next());
+        }
     }
 
     /** The honest protocol wants to send this about states. */
@@ -132,8 +160,12 @@ public final class ByzantineReplica {
      * may have falsified, and of which the protocol knows nothing.
      */
     public boolean heard(int from, Message message) {
-        seat.see(message);
-        letEach(misbehaviour -> misbehaviour.heard(from, message));
+        if (message instanceof Message.Forward forward) {
+            keep(forward.envelope());
+        }
+        Message whole = withBatch(message);
+        seat.see(whole);
+        letEach(misbehaviour -> misbehaviour.heard(from, whole));
         return Votes.in(message).filter(seat::isOwn).isEmpty();
     }
 
@@ -145,6 +177,7 @@ public final class ByzantineReplica {
     /** This came from a client; the honest protocol hears it as well. */
     public void requested(int client, ByteString envelope) {
         seat.envelopes.add(envelope);
+        keep(envelope);
         letEach(misbehaviour -> misbehaviour.requested(client, envelope));
     }
 

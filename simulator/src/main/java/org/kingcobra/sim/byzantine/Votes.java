@@ -13,6 +13,9 @@ public final class Votes {
         if (message instanceof Message.Propose propose) {
             return Optional.of(propose.vote());
         }
+        if (message instanceof Message.ProposeDigests propose) {
+            return Optional.of(propose.vote());
+        }
         if (message instanceof Message.Cast cast) {
             return Optional.of(cast.vote());
         }
@@ -35,6 +38,9 @@ public final class Votes {
     static Message replaced(Message message, Vote vote) {
         if (message instanceof Message.Propose propose) {
             return new Message.Propose(vote, propose.batch());
+        }
+        if (message instanceof Message.ProposeDigests propose) {
+            return new Message.ProposeDigests(vote, propose.envelopes());
         }
         if (message instanceof Message.Cast) {
             return new Message.Cast(vote);

@@ -17,6 +17,10 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Check.Ending;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Check.Restored;
 
 /**
  * I11: a replica that signs two WRITEs, ACCEPTs or PROPOSEs of one slot, or a PROPOSE of an envelope that nobody signed, is reported by each
@@ -93,7 +97,9 @@ final class Completeness implements MessageCheck {
         if (message instanceof Message.Cast cast) {
             heard(atMicros, seat, cast.vote());
         } else if (message instanceof Message.Propose propose && isLeaders(propose)) {
-            proposed(atMicros, seat, propose);
+            proposed(atMicros, seat, propose.vote(), propose.batch());
+        } else if (message instanceof Message.ProposeDigests propose && isUsable(seat, propose)) {
+            proposed(atMicros, seat, propose.vote(), Batch.EMPTY);
         }
     }
 
@@ -130,22 +136,32 @@ final class Completeness implements MessageCheck {
         return false;
     }
 
-    /** By the one who leads the regency, and of the batch that comes with it. */
-    private boolean isLeaders(Message.Propose message) {
-        Vote vote = message.vote();
+    /** Within the window, and certain to fit into a batch. The batch itself may never arrive. */
+    private boolean isUsable(int seat, Message.ProposeDigests message) {
+        return isLeaders(message.vote(), Batch.digestOf(message.envelopes()))
+                && message.envelopes().size() == 1
+                && message.vote().slot().sequence()
+                        <= ears(seat).executed + facts.settings().window();
+    }
+
+    private boolean isLeaders(Vote vote, Digest batch) {
         long leader = (vote.slot().membership() + vote.slot().regency()) % facts.replicas();
-        Batch batch = message.batch();
-        int envelopes = batch.envelopes().size();
         return vote.kind() == SignedKind.PROPOSE
                 && vote.replica() == leader
-                && vote.digest().equals(batch.digest())
+                && vote.digest().equals(batch);
+    }
+
+    /** By the leader of the regency, and for the batch that comes with it. */
+    private boolean isLeaders(Message.Propose message) {
+        Batch batch = message.batch();
+        int envelopes = batch.envelopes().size();
+        return isLeaders(message.vote(), batch.digest())
                 && envelopes <= facts.settings().batchEnvelopesMax()
                 && (envelopes <= 1 || batch.bytes() <= facts.settings().batchBytesMax());
     }
 
     /** The first of a slot binds its leader, if the replica can use it; those whose signature is wrong bind nobody. */
-    private void proposed(long atMicros, int seat, Message.Propose message) {
-        Vote vote = message.vote();
+    private void proposed(long atMicros, int seat, Vote vote, Batch batch) {
         Ears ears = ears(seat);
         long sequence = vote.slot().sequence();
         if (sequence <= ears.executed || !isOfItsRegency(seat, vote)) {
@@ -156,7 +172,7 @@ final class Completeness implements MessageCheck {
             owes(atMicros, seat, vote, "heard two proposals of replica " + vote.replica() + " for one slot");
         } else if (facts.seats().keepsProposal(seat, sequence)) {
             earlier.add(vote);
-            if (facts.seats().judgesProposal(seat, sequence) && isProvedForged(message)) {
+            if (facts.seats().judgesProposal(seat, sequence) && isProvedForged(new Message.Propose(vote, batch))) {
                 owes(atMicros, seat, vote, "judged a forged envelope that replica " + vote.replica() + " proposed");
             }
         }

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
  * @param signedByReplicas envelopes under the key of a replica, which no client needs to have asked for
  * @param isSaidBy whether a replica has signed an answer
  * @param proves whether evidence convinces who has the group's keys alone
+ * @param membership the first one, for the replicas' keys
  */
 public record Facts(
         int replicas,
@@ -28,7 +30,8 @@ public record Facts(
         SeatView seats,
         Function<ByteString, Optional<Envelope>> signedByReplicas,
         BiPredicate<Integer, SignedReply> isSaidBy,
-        Predicate<Evidence> proves) {
+        Predicate<Evidence> proves,
+        Membership membership) {
     /** How large a file of a replica's log may grow before the next one begins: small, so that there are several. */
     public static final int SEGMENT_BYTES = 1 << 14;
 

@@ -7,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
@@ -56,6 +58,7 @@ final class Promises implements MessageCheck {
     /** How often each seat has started. */
     private final Map<Integer, Long> runs = new HashMap<>();
 
+    private final Set<Certificate> shown = Sets.newIdentityHashSet(); // never iterated
     private final VoteCounts counts = new VoteCounts();
     /** The highest regency that was asked for. */
     private final Map<Term, Asked> stops = new HashMap<>();
@@ -76,9 +79,21 @@ final class Promises implements MessageCheck {
             long sequence = checkpoint.vote().slot().sequence();
             vouched.merge(seat, new Vouched(sequence, incarnation(seat)), Vouched::orLater);
         }
+        if (message instanceof Message.Decided decided
+                && facts.settings().shortcuts().trustsLinks()) {
+            shows(atMicros, seat, decided.certificate());
+        }
         Votes.in(message)
                 .filter(vote -> vote.replica() == seat && BINDING.contains(vote.kind()))
                 .ifPresent(vote -> signed(atMicros, vote));
+    }
+
+    /** A replica that skips signature checks must still be able to prove each decision. */
+    private void shows(long atMicros, int seat, Certificate decision) {
+        Membership signers = facts.membership().numbered(decision.slot().membership());
+        if (shown.add(decision) && !decision.isValid(signers, SignedKind.ACCEPT)) {
+            violate(atMicros, seat, "it has decided " + decision.slot() + " without Q valid signatures");
+        }
     }
 
     private void signed(long atMicros, Vote vote) {

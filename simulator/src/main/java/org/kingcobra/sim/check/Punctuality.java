@@ -122,6 +122,8 @@ final class Punctuality implements MessageCheck {
     public void said(long atMicros, int seat, Message message) {
         if (message instanceof Message.Propose propose) {
             votes(seat, propose.vote());
+        } else if (message instanceof Message.ProposeDigests propose) {
+            votes(seat, propose.vote());
         } else if (message instanceof Message.Cast cast) {
             votes(seat, cast.vote());
         } else if (message instanceof Message.Stop stop && stop.vote().replica() == seat) {

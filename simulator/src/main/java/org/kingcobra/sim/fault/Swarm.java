@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderSettings.Shortcuts;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
@@ -93,6 +94,14 @@ public record Swarm(
                 leaderTimeoutMicros,
                 leaderTimeoutMicros / 2,
                 5 * leaderTimeoutMicros);
+    }
+
+    /** Each one is on in most runs. Waits are shorter and longer than the delays of links. */
+    public static Shortcuts shortcuts(RandomStream random) {
+        return new Shortcuts(
+                random.pick(List.of(0L, 100L, 1_000L, 5_000L)),
+                random.pick(List.of(0, 400, 16 << 10, 16 << 10)),
+                random.below(2) == 0);
     }
 
     private static LinkPolicy links(RandomStream random) {

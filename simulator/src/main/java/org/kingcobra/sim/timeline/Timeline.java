@@ -84,18 +84,18 @@ public final class Timeline implements Observer {
         sent(atMicros, from, seat, message);
     }
 
+    private void proposes(long atMicros, int from, Vote vote, int envelopes) {
+        String batch = envelopes == 0
+                ? " (empty)"
+                : " (" + envelopes + "), " + vote.digest().abbreviated();
+        sayOnce(atMicros, from, Kind.ORDERS, vote, "proposes " + vote.slot().sequence() + batch);
+    }
+
     private void heard(long atMicros, int from, Message message) {
         if (message instanceof Message.Propose propose) {
-            int envelopes = propose.batch().envelopes().size();
-            String batch = envelopes == 0
-                    ? " (empty)"
-                    : " (" + envelopes + "), " + propose.vote().digest().abbreviated();
-            sayOnce(
-                    atMicros,
-                    from,
-                    Kind.ORDERS,
-                    propose.vote(),
-                    "proposes " + propose.vote().slot().sequence() + batch);
+            proposes(atMicros, from, propose.vote(), propose.batch().envelopes().size());
+        } else if (message instanceof Message.ProposeDigests propose) {
+            proposes(atMicros, from, propose.vote(), propose.envelopes().size());
         } else if (message instanceof Message.Stop stop) {
             String what = "STOP: wants regency " + stop.vote().slot().regency();
             sayOnce(atMicros, from, Kind.CHANGES_LEADER, stop.vote(), what);

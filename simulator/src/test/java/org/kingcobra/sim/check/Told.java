@@ -69,8 +69,8 @@ final class Told {
                             .toOptional()
                             .filter(signed -> signed.replica() == replica)
                             .isPresent(),
-                    evidence ->
-                            HostValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys))),
+                    evidence -> HostValidation.proves(evidence, membership, new EnvelopeCheck(genesis.groupId(), keys)),
+                    membership),
             Set.of(1),
             counted(),
             (findings, order) -> List.of());
