@@ -3,10 +3,9 @@ package org.kingcobra.mac;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.ledger.KeyNumbers;
 import org.kingcobra.mac.wire.BalanceQuery;
 import org.kingcobra.mac.wire.EscrowName;
 import org.kingcobra.mac.wire.Hold;
@@ -54,16 +53,18 @@ public final class LedgerCommands {
     }
 
     private static Transfer columns(List<Spend> spends) {
-        Map<ClientId, Integer> places = new TreeMap<>();
+        KeyNumbers numbers = new KeyNumbers();
         Transfer.Builder columns = Transfer.newBuilder();
         for (Spend spend : spends) {
             columns.addCoins(spend.coin().serial()).addHops(spend.hop());
-            columns.addReceivers(places.computeIfAbsent(spend.receiver(), receiver -> {
-                columns.addReceiverTable(receiver.key());
-                return columns.getReceiverTableCount() - 1;
-            }));
+            int number = numbers.get(spend.receiver());
+            if (number == 0) {
+                number = numbers.add(spend.receiver());
+                columns.addReceiverTable(spend.receiver().key());
+            }
+            columns.addReceivers(number - 1);
         }
-        if (places.size() == 1) {
+        if (columns.getReceiverTableCount() == 1) {
             columns.clearReceivers().addReceivers(0); // one for all
         }
         return columns.build();

@@ -12,6 +12,9 @@ import org.kingcobra.mac.wire.TransferReply;
 
 /** Coins change hands: all that a command names or none, or each for itself. */
 final class Transfers {
+    /** Coins that are loaded into the cache together. */
+    private static final int PREFETCHED_COINS = 128;
+
     private final LedgerState state;
     private final TransferRule rule;
 
@@ -22,6 +25,9 @@ final class Transfers {
     private int creditedParticipant;
     private long pendingCredit;
     private long debit;
+
+    @SuppressWarnings("UnusedVariable") // keeps the compiler from dropping the reads
+    private long prefetched;
 
     Transfers(LedgerState state, TransferRule rule, SpendColumns columns) {
         this.state = state;
@@ -105,7 +111,21 @@ final class Transfers {
         return new Stamp(command.sequence(), command.index());
     }
 
+    /** Coins lie anywhere in memory. In a loop this short, the processor waits for many cache misses at once. */
+    private void prefetch(int from) {
+        int end = Math.min(from + PREFETCHED_COINS, columns.count());
+        long sum = 0;
+        for (int i = from; i < end; i++) {
+            long serial = columns.coin(i);
+            sum += state.exists(serial) ? state.coins.touch((int) serial) : 0;
+        }
+        prefetched = sum;
+    }
+
     private LedgerStatus transfer(int signer, int i, Stamp stamp) {
+        if (i % PREFETCHED_COINS == 0) {
+            prefetch(i);
+        }
         long serial = columns.coin(i);
         int receiver = receivers.number(i);
         LedgerStatus status = rule.check(signer, serial, columns.hop(i), receiver);

@@ -2,12 +2,10 @@ package org.kingcobra.bft.state;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.Digest;
 
 /**
  * A dense array that only grows; elements not yet set are 0. Digested page by page, only where changed. Growth, pages and
@@ -22,16 +20,19 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     private final Journal journal;
     private final int elementBytes;
     private final int pageElements;
-    private final int pageShift;
-    private final DensePages pages = new DensePages(this::page);
+    private final ColumnPages pages;
     private int size;
+    /** The index and the old value of each write that may be undone. The journal has one record for all of an epoch. */
+    private long[] overwritten = {};
+
+    private int overwrittenSize;
+    private long journaledEpoch = -1;
 
     Column(Journal journal, int elementBytes) {
         this.journal = journal;
         this.elementBytes = elementBytes;
         this.pageElements = journal.pageBytes() / elementBytes;
-        this.pageShift =
-                Integer.numberOfTrailingZeros(pageElements); // no division for each change: both are powers of 2
+        this.pages = new ColumnPages(this, elementBytes, journal.pageBytes());
     }
 
     /** Elements that the array has room for. */
@@ -42,6 +43,8 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     /** Sets elements to 0. */
     abstract void clear(int from, int to);
+
+    abstract long element(int index);
 
     abstract void setElement(int index, long value);
 
@@ -68,8 +71,27 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     /** To be called before an element changes. */
     final void changing(int index, long oldValue) {
-        journal.record(this, index, oldValue);
-        pages.changing(index >> pageShift);
+        journalChange();
+        if (overwrittenSize == overwritten.length) {
+            overwritten =
+                    Arrays.copyOf(overwritten, Math.max(INITIAL_ELEMENTS, Math.multiplyExact(overwrittenSize, 2)));
+        }
+        overwritten[overwrittenSize] = index;
+        overwritten[overwrittenSize + 1] = oldValue;
+        overwrittenSize += 2;
+        pages.overwriting(index, oldValue);
+    }
+
+    private void journalChange() {
+        if (journaledEpoch == journal.epoch()) {
+            journal.countNumber();
+            return;
+        }
+        if (journal.isCommitted(journaledEpoch)) {
+            overwrittenSize = 0;
+        }
+        journal.record(this, overwrittenSize, size);
+        journaledEpoch = journal.epoch();
     }
 
     /** Makes room for one more element and returns its index. */
@@ -80,46 +102,33 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     private void resize(int newSize) {
         checkArgument(newSize <= ELEMENTS_MAX, "expected at most %s elements, got %s", ELEMENTS_MAX, newSize);
-        journal.record(this, -1, size);
-        pages.changing(size >> pageShift); // there are none behind
+        journalChange();
         if (newSize > capacity()) {
-            setCapacity((int) Math.min(ELEMENTS_MAX, Math.max(newSize, capacity() * 2L)));
+            setCapacity((int) Math.min(ELEMENTS_MAX, Math.max(newSize, capacity() + capacity() / 4L)));
         }
         size = newSize;
     }
 
     @Override
     public final void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
-        if (index >= 0) {
-            pages.changing((int) index >> pageShift);
-            setElement((int) index, oldNumber);
-            return;
+        while (overwrittenSize > index) {
+            overwrittenSize -= 2;
+            int changed = (int) overwritten[overwrittenSize];
+            pages.overwriting(changed, element(changed));
+            setElement(changed, overwritten[overwrittenSize + 1]);
         }
-        pages.changing((int) oldNumber >> pageShift, size >> pageShift);
-        clear((int) oldNumber, size);
-        size = (int) oldNumber;
+        truncate((int) oldNumber);
     }
 
-    private int pageCount() {
-        return (int) ((size + (long) pageElements - 1) >> pageShift);
-    }
-
-    @Override
-    public final Digest root() {
-        return pages.root(pageCount());
+    private void truncate(int newSize) {
+        pages.truncating(newSize);
+        clear(newSize, size);
+        size = newSize;
     }
 
     @Override
     public final List<Page> pages() {
-        return pages.all(pageCount());
-    }
-
-    private ByteString page(int page) {
-        int first = page << pageShift;
-        int count = Math.min(pageElements, size - first);
-        ByteBuffer bytes = ByteBuffer.allocate(count * elementBytes);
-        write(first, count, bytes);
-        return UnsafeByteOperations.unsafeWrap(bytes);
+        return pages.all();
     }
 
     @Override
@@ -137,16 +146,18 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
         if (elements > ELEMENTS_MAX) {
             throw new MalformedStateException("expected at most " + ELEMENTS_MAX + " elements, got " + elements);
         }
-        pages.changing(0, size >> pageShift);
-        clear(0, Math.min(size, capacity()));
+        truncate(0);
         size = (int) elements;
         if (size > capacity()) {
             setCapacity(size);
         }
         for (int page = 0; page < given.size(); page++) {
             ByteBuffer bytes = given.get(page).bytes().asReadOnlyByteBuffer();
-            read(page << pageShift, bytes.remaining() / elementBytes, bytes);
+            read(page * pageElements, bytes.remaining() / elementBytes, bytes);
         }
-        pages.adopt(given);
+        List<Page> own = pages.all();
+        for (int page = 0; page < given.size(); page++) {
+            own.get(page).adoptDigest(given.get(page));
+        }
     }
 }

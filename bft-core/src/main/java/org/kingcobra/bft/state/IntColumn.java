@@ -60,6 +60,11 @@ public final class IntColumn extends Column {
     }
 
     @Override
+    long element(int index) {
+        return elements[index];
+    }
+
+    @Override
     void setElement(int index, long value) {
         elements[index] = (int) value;
     }

@@ -41,6 +41,8 @@ public final class Journal {
     private @Nullable Object[] oldValues = new @Nullable Object[INITIAL_CHANGES];
     private final WorkMeter work = new WorkMeter();
     private int changes;
+    private long epoch;
+    private long committedEpoch;
 
     public Journal() {
         this(PAGE_BYTES);
@@ -69,7 +71,26 @@ public final class Journal {
 
     /** Where to go back to, for {@link #undoTo(int)}. */
     public int mark() {
+        epoch++;
         return changes;
+    }
+
+    /**
+     * Changes with every mark, undo and commit. The changes of one epoch are undone together or not at all. So a collection
+     * may record only the first of them, and {@link #countNumber count} the others.
+     */
+    public long epoch() {
+        return epoch;
+    }
+
+    /** Whether the changes of an epoch can no longer be undone. */
+    boolean isCommitted(long earlierEpoch) {
+        return earlierEpoch < committedEpoch;
+    }
+
+    /** Counts the work of changing a number that an earlier record of this epoch covers. */
+    public void countNumber() {
+        work.count(NUMBER_STEPS);
     }
 
     /**
@@ -105,6 +126,7 @@ public final class Journal {
     /** Takes back, newest first, all that was recorded since the mark. */
     public void undoTo(int mark) {
         check(mark >= 0 && mark <= changes, "cannot undo to change %s of %s", mark, changes);
+        epoch++;
         while (changes > mark) {
             changes--;
             collections[changes].undo(indexes[changes], oldNumbers[changes], keys[changes], oldValues[changes]);
@@ -118,6 +140,8 @@ public final class Journal {
         Arrays.fill(keys, 0, changes, null);
         Arrays.fill(oldValues, 0, changes, null);
         changes = 0;
+        epoch++;
+        committedEpoch = epoch;
     }
 
     private void grow() {

@@ -48,6 +48,11 @@ public final class LongColumn extends Column {
     }
 
     @Override
+    long element(int index) {
+        return elements[index];
+    }
+
+    @Override
     void setElement(int index, long value) {
         elements[index] = value;
     }

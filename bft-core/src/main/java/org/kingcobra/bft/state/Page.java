@@ -2,7 +2,6 @@ package org.kingcobra.bft.state;
 
 import com.google.protobuf.ByteString;
 import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 
@@ -11,13 +10,28 @@ import org.kingcobra.bft.model.Digest;
  * its digest is computed once. Pages with equal bytes are equal. One thread at a time.
  */
 public final class Page {
-    private @Nullable Supplier<ByteString> source;
+    /** Makes the bytes of a page. */
+    @FunctionalInterface
+    public interface Source {
+        ByteString bytes();
+
+        default Digest digest() {
+            return Digest.of(bytes());
+        }
+
+        /** The memory that it takes beside the state itself. */
+        default long copiedBytes() {
+            return 0;
+        }
+    }
+
+    private @Nullable Source source;
     private @Nullable ByteString copy;
     private @Nullable Digest digest;
     private boolean isHeld;
     private boolean isReplaced;
 
-    private Page(@Nullable Supplier<ByteString> source, @Nullable ByteString copy, @Nullable Digest digest) {
+    private Page(@Nullable Source source, @Nullable ByteString copy, @Nullable Digest digest) {
         this.source = source;
         this.copy = copy;
         this.digest = digest;
@@ -33,17 +47,17 @@ public final class Page {
      *
      * @param source gives equal bytes until {@link #changing()} is called
      */
-    public static Page from(Supplier<ByteString> source) {
+    public static Page from(Source source) {
         return new Page(source, null, null);
     }
 
-    /** As {@link #from(Supplier)}, where the digest of the bytes is known. */
-    static Page from(Supplier<ByteString> source, Digest digest) {
-        return new Page(source, null, digest);
+    /** Spares hashing a page whose bytes are those of another. */
+    void adoptDigest(Page equal) {
+        digest = equal.digest();
     }
 
-    /** As {@link #from(Supplier)}, where the bytes are at hand. */
-    static Page from(Supplier<ByteString> source, ByteString copy) {
+    /** As {@link #from(Source)}, where the bytes are at hand. */
+    static Page from(Source source, ByteString copy) {
         return new Page(source, copy, Digest.of(copy));
     }
 
@@ -60,7 +74,7 @@ public final class Page {
 
     public Digest digest() {
         if (digest == null) {
-            digest = Digest.of(bytes());
+            digest = copy == null && source != null ? source.digest() : Digest.of(bytes());
         }
         return digest;
     }
@@ -69,7 +83,7 @@ public final class Page {
         return copy != null
                 ? copy
                 : Objects.requireNonNull(source, "expected a page that somebody keeps")
-                        .get();
+                        .bytes();
     }
 
     /** Somebody keeps this page: its bytes must outlive the state that they are of. */
@@ -90,6 +104,9 @@ public final class Page {
 
     /** The memory that this page takes beside the state itself, in bytes. */
     public long copiedBytes() {
+        if (source != null) {
+            return source.copiedBytes();
+        }
         return isReplaced && copy != null ? copy.size() : 0;
     }
 

@@ -87,6 +87,11 @@ public final class Coins {
         return isRetired(serial) ? 0 : 1;
     }
 
+    /** Reads all that a move reads of a coin. The result means nothing. */
+    public long touch(int serial) {
+        return newest.get(serial - 1) + holders.get(serial - 1) + states.get(serial - 1);
+    }
+
     /** What {@link #hop}, {@link #position} and {@link #moves} read. */
     public long newest(int serial) {
         return newest.get(serial - 1);

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -49,7 +48,7 @@ public final class Participants {
 
     /** The participant's number; 0 if she has none. */
     public int number(ClientId id) {
-        return directory.numbers.getOrDefault(id, 0);
+        return directory.numbers.get(id);
     }
 
     /** The participant's number, which she is given if she has none. */
@@ -61,7 +60,7 @@ public final class Participants {
         check(!isFull(), "participant %s of %s", size(), PARTICIPANTS_MAX);
         ByteBuffer key = id.key().asReadOnlyByteBuffer();
         int number = directory.log.append(key.getLong(), key.getLong(), key.getLong(), key.getLong()) + 1;
-        directory.numbers.put(id, number);
+        directory.numbers.add(id);
         journal.record(directory, number, 0);
         balances.add(0);
         escrowed.add(0);
@@ -110,7 +109,7 @@ public final class Participants {
     /** The log of identities by number, and the way back from an identity to its number, which is no state of its own. */
     private static final class Directory implements ReplicatedCollection, Journal.Undoable {
         private final RecordLog log;
-        private final TreeMap<ClientId, Integer> numbers = new TreeMap<>();
+        private final KeyNumbers numbers = new KeyNumbers();
 
         Directory(RecordLog log) {
             this.log = log;
@@ -127,7 +126,7 @@ public final class Participants {
         /** Takes a registration back; the log, which took it first, gives it up after this. */
         @Override
         public void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
-            numbers.remove(id((int) index));
+            numbers.removeLast(id((int) index));
         }
 
         @Override
@@ -145,7 +144,7 @@ public final class Participants {
             log.restore(pages);
             numbers.clear();
             for (int number = 1; number <= log.size(); number++) {
-                if (numbers.put(id(number), number) != null) {
+                if (numbers.add(id(number)) != number) {
                     throw new MalformedStateException(
                             "expected each participant once, got number " + number + " twice");
                 }

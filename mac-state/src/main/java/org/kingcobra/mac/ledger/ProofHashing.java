@@ -17,12 +17,22 @@ final class ProofHashing {
     // a hasher starts afresh after each digest; making one costs more than hashing a block
     private final Digest.Hasher hasher = Digest.hasher();
 
-    Digest leaf(ByteBuffer block) {
-        return hasher.add(LEAF).add(block).digest();
+    private final byte[] packed = new byte[PackedBlock.bytesMax(RecordLog.BLOCK_RECORDS)];
+
+    /** Of a {@link PackedBlock}. */
+    Digest leaf(byte[] bytes, int start, int end) {
+        return hasher.add(LEAF).add(ByteBuffer.wrap(bytes, start, end - start)).digest();
     }
 
-    Digest leaf(ByteString block) {
-        return hasher.add(LEAF).add(block).digest();
+    Digest leaf(long[] words, int firstWord, int records) {
+        return leaf(packed, 0, PackedBlock.pack(words, firstWord, records, packed, 0));
+    }
+
+    /** Of records of 32 bytes each, as a proof carries them. */
+    Digest leaf(ByteString records) {
+        long[] words = new long[records.size() / Long.BYTES];
+        records.asReadOnlyByteBuffer().asLongBuffer().get(words);
+        return leaf(words, 0, words.length / PackedBlock.WORDS);
     }
 
     Digest node(Digest left, Digest right) {

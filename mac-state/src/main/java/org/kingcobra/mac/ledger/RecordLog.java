@@ -1,50 +1,61 @@
 package org.kingcobra.mac.ledger;
 
 import static org.kingcobra.bft.model.Invariants.check;
+import static org.kingcobra.mac.ledger.PackedBlock.WORDS;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.DensePages;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 
 /**
- * Records of 32 bytes, only ever appended, each with a proof that it is there. Blocks of records are leaves of a
- * Merkle mountain range. Each is hashed once, when it is full, so that no root has to wait for many.
+ * Records of 32 bytes, only ever appended, each with a proof that it is there. Blocks of records are the leaves of a
+ * Merkle mountain range. The newest records are plain words. Older ones are sealed into immutable pages of
+ * {@link PackedBlock}s, which checkpoints share without a copy.
  */
 final class RecordLog implements ReplicatedCollection, Journal.Undoable {
-    static final int RECORD_BYTES = 32;
-    /** Records a leaf: at 32, hashing costs some 25 ns a record and a proof carries 1 KiB of neighbours. */
+    static final int RECORD_BYTES = WORDS * Long.BYTES;
+    /** Records a leaf: a proof carries 1 KiB of neighbours. */
     static final int BLOCK_RECORDS = 32;
-    /** Records that one log can hold in memory: 16 GiB of them. */
+    /** Records that one log can hold in memory. */
     static final int RECORDS_MAX = 1 << 29;
 
-    private static final int WORDS = RECORD_BYTES / Long.BYTES;
-    private static final int SEGMENT_RECORDS = Journal.PAGE_BYTES / RECORD_BYTES;
-    private static final int SEGMENT_WORDS = SEGMENT_RECORDS * WORDS;
-    private static final long[] EMPTY = {};
+    /** The packed blocks of one page. Block i lies between borders i and i + 1. */
+    @SuppressWarnings("ArrayRecordComponent") // private, never compared, and read in place
+    private record Sealed(byte[] bytes, int[] borders, Page page) {
+        long word(int index, int word) {
+            return PackedBlock.word(bytes, borders[index / BLOCK_RECORDS], index % BLOCK_RECORDS, word);
+        }
+    }
 
     private final Journal journal;
     private final MerkleMountainRange tree = new MerkleMountainRange();
     private final ProofHashing hashing = new ProofHashing();
-    private final DensePages pages = new DensePages(this::page);
-    /** Each within one segment. */
     private final int pageRecords;
+    private final List<Sealed> sealed = new ArrayList<>();
+    /**
+     * A ring with the records after the sealed ones. It holds two pages, so that refused commands cannot make the log
+     * seal and unseal one page again and again.
+     */
+    private long[] open = new long[BLOCK_RECORDS * WORDS];
 
-    private long[][] segments = {new long[BLOCK_RECORDS * WORDS]};
+    private byte[] scratch = {};
+    private int sealedRecords;
     private int size;
+    private long journaledEpoch = -1;
 
     RecordLog(Journal journal) {
         this.journal = journal;
-        this.pageRecords = journal.pageBytes() / RECORD_BYTES;
+        this.pageRecords = Math.max(BLOCK_RECORDS, journal.pageBytes() / RECORD_BYTES);
     }
 
     int size() {
@@ -53,48 +64,86 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
 
     /** Appends one record and returns its index. */
     int append(long first, long second, long third, long fourth) {
-        check(size < RECORDS_MAX, "a log is full at %s records of %s", size, RECORDS_MAX);
-        journal.record(this, -1, size);
-        pages.changing(size / pageRecords);
-        int at = size % SEGMENT_RECORDS * WORDS;
-        long[] words = segmentWithRoom(size / SEGMENT_RECORDS, at + WORDS);
-        words[at] = first;
-        words[at + 1] = second;
-        words[at + 2] = third;
-        words[at + 3] = fourth;
-        size++;
-        if (size % BLOCK_RECORDS == 0) {
-            hashFullBlocks();
+        if (journaledEpoch == journal.epoch()) {
+            journal.countNumber();
+        } else {
+            journal.record(this, -1, size);
+            journaledEpoch = journal.epoch();
         }
-        return size - 1;
+        int at = nextPlace();
+        open[at] = first;
+        open[at + 1] = second;
+        open[at + 2] = third;
+        open[at + 3] = fourth;
+        return size++;
     }
 
-    /** The segment, made larger where it has no room for so many words: a log of few records takes little memory. */
-    private long[] segmentWithRoom(int segment, int words) {
-        if (segment == segments.length) {
-            segments = Arrays.copyOf(segments, segments.length * 2);
-            Arrays.fill(segments, segment, segments.length, EMPTY);
+    private int nextPlace() {
+        check(size < RECORDS_MAX, "a log is full at %s records of %s", size, RECORDS_MAX);
+        if ((size - sealedRecords) * WORDS == open.length) {
+            makeRoom();
         }
-        int room = segments[segment].length;
-        if (room < words) {
-            segments[segment] = Arrays.copyOf(segments[segment], Math.max(words, Math.min(room * 2, SEGMENT_WORDS)));
+        return place(size);
+    }
+
+    private int place(int index) {
+        return (index * WORDS) & (open.length - 1);
+    }
+
+    private void makeRoom() {
+        if (open.length < 2 * pageRecords * WORDS) {
+            open = Arrays.copyOf(open, 2 * open.length);
+            return;
         }
-        return segments[segment];
+        Sealed page = pack(sealedRecords);
+        int[] borders = page.borders();
+        for (int block = tree.leaves() - sealedRecords / BLOCK_RECORDS; block + 1 < borders.length; block++) {
+            tree.append(hashing.leaf(page.bytes(), borders[block], borders[block + 1]));
+        }
+        sealed.add(page);
+        sealedRecords += pageRecords;
+    }
+
+    /** The page that starts at an open record. */
+    private Sealed pack(int first) {
+        int blocks = (Math.min(pageRecords, size - first) + BLOCK_RECORDS - 1) / BLOCK_RECORDS;
+        if (scratch.length < blocks * PackedBlock.bytesMax(BLOCK_RECORDS)) {
+            scratch = new byte[blocks * PackedBlock.bytesMax(BLOCK_RECORDS)];
+        }
+        int[] borders = new int[blocks + 1];
+        for (int block = 0; block < blocks; block++) {
+            int index = first + block * BLOCK_RECORDS;
+            borders[block + 1] = PackedBlock.pack(
+                    open, place(index), Math.min(BLOCK_RECORDS, size - index), scratch, borders[block]);
+        }
+        byte[] bytes = Arrays.copyOf(scratch, borders[blocks]);
+        return new Sealed(bytes, borders, Page.of(UnsafeByteOperations.unsafeWrap(bytes)));
     }
 
     /** One of the four words of a record. */
     long word(int index, int word) {
         check(index >= 0 && index < size, "record %s of %s", index, size);
-        return segments[index / SEGMENT_RECORDS][index % SEGMENT_RECORDS * WORDS + word];
+        return index >= sealedRecords
+                ? open[place(index) + word]
+                : sealed.get(index / pageRecords).word(index % pageRecords, word);
     }
 
     @Override
     public void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
-        pages.changing((int) oldNumber / pageRecords, size / pageRecords);
-        size = (int) oldNumber;
-        if (tree.leaves() > size / BLOCK_RECORDS) {
-            tree.truncate(size / BLOCK_RECORDS);
+        truncate((int) oldNumber);
+    }
+
+    private void truncate(int newSize) {
+        if (newSize < sealedRecords) {
+            int first = newSize - newSize % pageRecords;
+            for (int i = 0; i < (newSize - first) * WORDS; i++) {
+                open[place(first) + i] = word(first + i / WORDS, i % WORDS);
+            }
+            sealed.subList(first / pageRecords, sealed.size()).clear();
+            sealedRecords = first;
         }
+        size = newSize;
+        tree.truncate(Math.min(tree.leaves(), size / BLOCK_RECORDS));
     }
 
     @Override
@@ -108,40 +157,37 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         hashFullBlocks();
         int block = index / BLOCK_RECORDS;
         List<Digest> path = block < tree.leaves() ? tree.path(block) : List.of();
-        return new RecordProof(index, size, ByteString.copyFrom(block(block)), path, tree.peaks(), tail());
+        return new RecordProof(index, size, records(block * BLOCK_RECORDS), path, tree.peaks(), tail());
     }
 
     private void hashFullBlocks() {
-        for (int block = (int) tree.leaves(); block < size / BLOCK_RECORDS; block++) {
-            tree.append(hashing.leaf(block(block)));
+        for (int block = tree.leaves(); block < size / BLOCK_RECORDS; block++) {
+            tree.append(hashing.leaf(open, place(block * BLOCK_RECORDS), BLOCK_RECORDS));
         }
     }
 
     private Digest tail() {
-        return size % BLOCK_RECORDS == 0 ? Digest.ZERO : hashing.leaf(block(size / BLOCK_RECORDS));
+        int records = size % BLOCK_RECORDS;
+        return records == 0 ? Digest.ZERO : hashing.leaf(open, place(size - records), records);
     }
 
-    private ByteBuffer block(int block) {
-        int first = block * BLOCK_RECORDS;
-        return bytes(first, Math.min(BLOCK_RECORDS, size - first));
-    }
-
-    /** Records of one segment. */
-    private ByteBuffer bytes(int first, int count) {
-        ByteBuffer bytes = ByteBuffer.allocate(count * RECORD_BYTES);
-        long[] words = segments[first / SEGMENT_RECORDS];
-        bytes.asLongBuffer().put(words, first % SEGMENT_RECORDS * WORDS, count * WORDS);
-        return bytes;
-    }
-
-    private ByteString page(int page) {
-        int first = page * pageRecords;
-        return UnsafeByteOperations.unsafeWrap(bytes(first, Math.min(pageRecords, size - first)));
+    /** The records of one block, 32 bytes each. */
+    private ByteString records(int first) {
+        ByteBuffer bytes = ByteBuffer.allocate(Math.min(BLOCK_RECORDS, size - first) * RECORD_BYTES);
+        for (int i = 0; bytes.hasRemaining(); i++) {
+            bytes.putLong(word(first + i / WORDS, i % WORDS));
+        }
+        return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 
     @Override
     public List<Page> pages() {
-        return pages.all((size + pageRecords - 1) / pageRecords);
+        List<Page> pages = new ArrayList<>(sealed.size() + 2);
+        sealed.forEach(page -> pages.add(page.page()));
+        for (int first = sealedRecords; first < size; first += pageRecords) {
+            pages.add(pack(first).page());
+        }
+        return pages;
     }
 
     /** The root that proofs lead to. */
@@ -152,21 +198,36 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
 
     @Override
     public void restore(List<Page> given) throws MalformedStateException {
-        pages.changing(0, size / pageRecords);
-        size = 0;
-        tree.truncate(0);
-        for (int i = 0; i < given.size(); i++) {
-            ByteString page = given.get(i).bytes();
-            int records = page.size() / RECORD_BYTES;
-            boolean isWhole = i + 1 < given.size() ? records == pageRecords : records <= pageRecords && records > 0;
-            if (!isWhole || page.size() % RECORD_BYTES != 0) {
-                throw new MalformedStateException("expected records of 32 bytes, got a page of " + page.size());
+        truncate(0);
+        for (Page page : given) {
+            int first = size;
+            ByteString bytes = page.bytes();
+            unpack(bytes.toByteArray());
+            if (first % pageRecords != 0
+                    || size == first
+                    || !pack(first).page().bytes().equals(bytes)) {
+                throw new MalformedStateException("expected pages of " + pageRecords
+                        + " records in their shortest form, got another at record " + first);
             }
-            int at = size % SEGMENT_RECORDS * WORDS;
-            long[] words = segmentWithRoom(size / SEGMENT_RECORDS, at + records * WORDS);
-            page.asReadOnlyByteBuffer().asLongBuffer().get(words, at, records * WORDS);
-            size = Math.addExact(size, records);
         }
-        pages.adopt(given);
+    }
+
+    private void unpack(byte[] page) throws MalformedStateException {
+        int sizeMax = Math.min(RECORDS_MAX, size + pageRecords);
+        int start = 0;
+        while (start < page.length) {
+            int end = PackedBlock.end(page, start, Math.min(BLOCK_RECORDS, sizeMax - size));
+            if (end < 0) {
+                throw new MalformedStateException("expected a block of records at record " + size);
+            }
+            for (int i = 0; i < PackedBlock.records(page, start); i++) {
+                int at = nextPlace();
+                for (int word = 0; word < WORDS; word++) {
+                    open[at + word] = PackedBlock.word(page, start, i, word);
+                }
+                size++;
+            }
+            start = end;
+        }
     }
 }
