@@ -5,12 +5,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
-import org.kingcobra.bft.EngineSettings;
-import org.kingcobra.bft.internal.engine.EngineStartException;
-import org.kingcobra.bft.internal.engine.OrderedReplica;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
+import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
 import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +93,8 @@ final class BftSmartEngine implements OrderingEngine {
         return new EngineGuarantees(
                 BftSmartProvider.NAME,
                 size.f(),
-                List.of(Promise.AGREEMENT_UNDER_BYZANTINE_REPLICAS, Promise.FORGED_COMMANDS_NEVER_EXECUTE));
+                List.of(Promise.AGREEMENT_UNDER_BYZANTINE_REPLICAS, Promise.FORGED_COMMANDS_NEVER_EXECUTE),
+                Durability.MEMORY);
     }
 
     /** Hashed and encoded once for all replicas. */

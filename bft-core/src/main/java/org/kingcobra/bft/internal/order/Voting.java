@@ -1,42 +1,49 @@
 package org.kingcobra.bft.internal.order;
 
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.Instance.Proposal;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 
 /**
- * What a replica votes for (Cachin, "Yet another visit to Paxos", 2009, as used by Mod-SMaRt): a WRITE for a valid proposal of
- * the regency's leader, an ACCEPT on Q WRITEs, a decision on Q ACCEPTs. Each rule looks at the whole instance, so it may be
- * asked at any time whether there is something to do; it does it once.
+ * WRITE, ACCEPT, decision and delivery. Source: Cachin, "Yet another visit to Paxos", IBM RZ 3754, 2009, as Mod-SMaRt
+ * uses it. Each rule looks at the whole instance and acts once, so messages may arrive in any order.
  */
 final class Voting {
+    /** After waiting in vain for the last votes, a replica does not wait for so many sequences. */
+    private static final int SEQUENCES_WITHOUT_WAIT = 16;
+
     private final OrderState state;
     private final LeaderChange leaderChange;
-    private final Delivery delivery;
+    private long waitsFromSequence;
+    private long nextWakeMicros = Long.MAX_VALUE;
 
-    Voting(OrderState state, LeaderChange leaderChange, Delivery delivery) {
+    Voting(OrderState state, LeaderChange leaderChange) {
         this.state = state;
         this.leaderChange = leaderChange;
-        this.delivery = delivery;
     }
 
-    /** After each event: it may have brought what a vote has waited for. */
+    /** Applies the rules below to every sequence that is not executed. */
     void advanceAll() {
-        for (Instance instance : state.instances.behind(state.instances.executed())) {
+        nextWakeMicros = Long.MAX_VALUE;
+        for (Instance instance : unexecuted()) {
             vote(instance);
         }
-        delivery.deliverWhatIsDecided();
+        deliver();
     }
 
     void advance(Instance instance) {
         vote(instance);
-        delivery.deliverWhatIsDecided();
+        deliver();
     }
 
     private void vote(Instance instance) {
         if (!instance.isDecided()) {
             write(instance);
+            awaitLastVotes(instance, instance.writes);
             accept(instance);
+            awaitLastVotes(instance, instance.accepts);
             decide(instance);
         }
     }
@@ -45,6 +52,7 @@ final class Voting {
         return state.regencies.isActive() && state.isInWindow(instance.sequence);
     }
 
+    /** On a proposal in the window, if its batch is here and valid: log the batch, then send WRITE (rules 2, 6, 10). */
     private void write(Instance instance) {
         long regency = state.regencies.installed();
         if (!mayVote(instance) || instance.hasWrittenIn(regency)) {
@@ -67,6 +75,7 @@ final class Voting {
         state.broadcast(new Message.Cast(write));
     }
 
+    /** On an invalid batch: replace the leader. If the batch holds a forged envelope: report the leader too (rule 18). */
     private boolean isValid(Instance instance, Batch batch) {
         Validation.Verdict verdict = state.validation.judge(batch, instance.sequence);
         if (verdict == Validation.Verdict.HOLDS_A_FORGED_ENVELOPE) {
@@ -79,7 +88,7 @@ final class Voting {
         return verdict == Validation.Verdict.VALID;
     }
 
-    /** The lock: whoever ACCEPTs can show from now on that Q replicas wrote this value. */
+    /** On Q WRITEs for one digest in this regency, if the batch is here: log them as the lock, then send ACCEPT. */
     private void accept(Instance instance) {
         long regency = state.regencies.installed();
         if (!mayVote(instance) || instance.hasAcceptedIn(regency)) {
@@ -97,8 +106,126 @@ final class Voting {
         state.broadcast(new Message.Cast(accept));
     }
 
-    /** In whichever regency: a decision is one for ever. */
+    /** On Q ACCEPTs for one digest in any one regency: decide the batch (rule 1). */
     private void decide(Instance instance) {
         instance.accepts.anyCertificate(state.quorum()).ifPresent(instance::decide);
+    }
+
+    /** On a decision, if its batch is here and all earlier ones are delivered: log it and deliver it (rule 6). */
+    private void deliver() {
+        for (Optional<Instance> next = nextToDeliver(); next.isPresent(); next = nextToDeliver()) {
+            Instance instance = next.get();
+            Certificate decision = instance.decision().orElseThrow();
+            Batch batch = instance.decidedBatch().orElseThrow();
+            state.instances.deliver(instance.sequence);
+            if (!instance.isLogged()) {
+                instance.logged();
+                Optional<Batch> unwritten = instance.hasWritten(batch) ? Optional.empty() : Optional.of(batch);
+                state.emit(new Effect.Append(new LogRecord.Decided(decision, unwritten)));
+            }
+            state.emit(new Effect.Deliver(decision, batch));
+        }
+    }
+
+    private Optional<Instance> nextToDeliver() {
+        Optional<Instance> next = state.instances.find(state.instances.delivered() + 1);
+        return !state.isDiverged()
+                        && next.isPresent()
+                        && next.get().decidedBatch().isPresent()
+                ? next
+                : Optional.empty();
+    }
+
+    /** On WRITE or ACCEPT: count it. If its replica has signed another digest for the slot: report it (rules 4, 18). */
+    void onVote(int from, Vote vote) {
+        boolean isVote = vote.kind() == SignedKind.WRITE || vote.kind() == SignedKind.ACCEPT;
+        if (!state.require(isVote, Refusal.MALFORMED)
+                || !state.requireOpen(vote.slot().sequence())) {
+            return;
+        }
+        Instance instance = state.instances.at(vote.slot().sequence());
+        VoteBox box = vote.kind() == SignedKind.WRITE ? instance.writes : instance.accepts;
+        Optional<Vote> unverified = box.unverifiedOf(vote.replica());
+        boolean isNews = box.isNews(vote, state.regencies.installed()) && !unverified.equals(Optional.of(vote));
+        if (!state.require(isNews, Refusal.NOT_NEEDED)) {
+            return;
+        }
+        boolean isFirstHand = from == vote.replica()
+                && unverified.isEmpty()
+                && box.against(vote).isEmpty();
+        if (isFirstHand && mayStayUnverified(vote, instance, box)) {
+            GroupSize size = state.membership.size();
+            box.addUnverified(vote, state.settings.shortcuts().trustsLinks() ? size.f() : size.n());
+        } else if (state.requireSigned(vote)) {
+            unverified.ifPresent(earlier -> verify(box, earlier));
+            count(box, vote);
+        }
+    }
+
+    /** Without trust in links, only a vote that comes after its quorum stays unverified. */
+    private boolean mayStayUnverified(Vote vote, Instance instance, VoteBox box) {
+        return vote.slot().equals(state.slot(instance.sequence))
+                && (state.settings.shortcuts().trustsLinks()
+                        || instance.isDecided()
+                        || box.certificateIn(vote.slot().regency(), state.quorum())
+                                .isPresent());
+    }
+
+    private void verify(VoteBox box, Vote unverified) {
+        box.dropUnverified(unverified.replica());
+        if (state.membership.verifies(unverified)) {
+            count(box, unverified);
+        }
+    }
+
+    private void count(VoteBox box, Vote verified) {
+        box.add(verified, state.regencies.installed())
+                .ifPresent(first -> leaderChange.accuse(new Evidence.Equivocation(first, verified)));
+    }
+
+    /**
+     * On Q equal votes, some of them unverified: wait a moment for f more, because Q+f hold Q valid signatures. If they
+     * do not arrive: verify, and stop waiting for some sequences (rule 4).
+     */
+    private void awaitLastVotes(Instance instance, VoteBox box) {
+        if (box.decisive(state.quorum()).isEmpty()) {
+            return;
+        }
+        long dueMicros = box.waitingSinceMicros(state.nowMicros)
+                + state.settings.shortcuts().lastVoteWaitMicros();
+        if (state.nowMicros < dueMicros) {
+            nextWakeMicros = Math.min(nextWakeMicros, dueMicros);
+        } else {
+            waitsFromSequence = state.instances.executed() + SEQUENCES_WITHOUT_WAIT;
+            verifyDecisive(box);
+        }
+    }
+
+    private void verifyDecisive(VoteBox box) {
+        while (box.decisive(state.quorum()).isPresent()) {
+            verify(box, box.decisive(state.quorum()).orElseThrow());
+        }
+    }
+
+    /** On an empty inbox, if a recent wait for the last votes was in vain: verify the votes that are here. */
+    void onSettled() {
+        while (nextWakeMicros != Long.MAX_VALUE && state.instances.executed() < waitsFromSequence) {
+            for (Instance instance : unexecuted()) {
+                if (!instance.isDecided()) {
+                    verifyDecisive(instance.writes);
+                    verifyDecisive(instance.accepts);
+                }
+            }
+            advanceAll();
+        }
+    }
+
+    private List<Instance> unexecuted() {
+        return state.instances.after(state.instances.executed());
+    }
+
+    /** When the first wait for last votes ends. */
+    long nextWakeMicros() {
+        return nextWakeMicros;
     }
 }

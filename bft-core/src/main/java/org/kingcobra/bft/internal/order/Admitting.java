@@ -1,0 +1,64 @@
+package org.kingcobra.bft.internal.order;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/** Requests and FORWARD: which envelopes become pending (rules 7 and 9). Source: Sousa and Bessani, EDCC 2012. */
+final class Admitting {
+    /**
+     * Pending envelopes that one replica has signed, counted for each replica that they came through. A batch holds one
+     * clock reading of each replica, so a long queue of them would delay everybody.
+     */
+    static final int OWN_OF_REPLICA_MAX = 16;
+
+    private final OrderState state;
+
+    Admitting(OrderState state) {
+        this.state = state;
+    }
+
+    /** On FORWARD, if the envelope is valid and there is room: keep it. Its age does not count against the leader. */
+    void onForward(int from, ByteString envelope) {
+        Admission.Outcome outcome = take(from, envelope).outcome();
+        state.require(outcome != Admission.Outcome.REFUSED, Refusal.ENVELOPE_REFUSED);
+        state.require(outcome != Admission.Outcome.BUSY, Refusal.OVER_LIMIT);
+    }
+
+    /** On a client's request, if it is valid and the group can order it in time: keep it. Otherwise say why not. */
+    Admission onRequest(ByteString envelope) {
+        return take(state.me, envelope);
+    }
+
+    /** @param via the replica that the envelope came to from its client */
+    private Admission take(int via, ByteString envelope) {
+        Digest digest = Digest.of(envelope);
+        // All followers forward a late envelope. Its signature is checked once.
+        Optional<ClientId> known = state.pool.clientOf(digest);
+        Validation.Applicant applicant =
+                known.map(Validation.Applicant::of).orElseGet(() -> state.validation.admits(envelope, digest));
+        if (applicant.client().isEmpty()) {
+            return Admission.refused(applicant.refusal());
+        }
+        PendingPool.Origin origin = new PendingPool.Origin(applicant.client().get(), via);
+        boolean isTaken = mayHaveMorePending(origin)
+                && (known.isPresent() || isInTime(origin, envelope))
+                && state.pool.add(origin, envelope, digest, state.nowMicros);
+        if (known.isPresent()) {
+            return Admission.KNOWN;
+        }
+        return isTaken ? Admission.TAKEN : Admission.busy("more is pending than is ordered in good time");
+    }
+
+    /** The backlog limit applies neither to forwarded envelopes nor to the few that replicas sign. */
+    private boolean isInTime(PendingPool.Origin origin, ByteString envelope) {
+        return origin.via() != state.me
+                || state.membership.isOf(origin.client())
+                || state.pool.isInTime(origin.client(), envelope);
+    }
+
+    private boolean mayHaveMorePending(PendingPool.Origin origin) {
+        return !state.membership.isOf(origin.client()) || state.pool.count(origin) < OWN_OF_REPLICA_MAX;
+    }
+}

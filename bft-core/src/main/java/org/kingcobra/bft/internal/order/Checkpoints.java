@@ -1,0 +1,150 @@
+package org.kingcobra.bft.internal.order;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * CHECKPOINT: replicas compare their states and cut their logs (rule 13). Source: Castro and Liskov, OSDI 1999, section
+ * 4.3.
+ */
+final class Checkpoints {
+    private final OrderState state;
+    private final LeaderTimeout timeout;
+    private final TreeMap<Long, VoteBox> votes = new TreeMap<>();
+    private final TreeMap<Long, Digest> ownStates = new TreeMap<>();
+    private Optional<Certificate> proven = Optional.empty();
+
+    Checkpoints(OrderState state, LeaderTimeout timeout) {
+        this.state = state;
+        this.timeout = timeout;
+    }
+
+    /** On the digest of its own state at a checkpoint, if this replica takes part: sign it and send CHECKPOINT. */
+    void onReached(long sequence, Digest digest) {
+        ownStates.put(sequence, digest);
+        if (state.takesPart()) {
+            sign(sequence, digest);
+        }
+        stabilise();
+    }
+
+    private void sign(long sequence, Digest digest) {
+        Slot slot = new Slot(state.membershipOf(sequence), 0, sequence);
+        Vote own = state.sign(SignedKind.CHECKPOINT, slot, digest);
+        state.broadcast(new Message.Checkpoint(own));
+        count(own);
+    }
+
+    /**
+     * On a new membership: sign the earlier checkpoints that are not stable. The seat's last incarnation may have signed
+     * none, and the log ends unless they get a quorum.
+     */
+    void signWhatIsNotStable() {
+        ImmutableSortedMap<Long, Digest> reached = ImmutableSortedMap.copyOfSorted(ownStates);
+        reached.forEach((sequence, digest) -> {
+            boolean isSigned = Optional.ofNullable(votes.get(sequence))
+                    .flatMap(box -> box.of(state.me))
+                    .isPresent();
+            if (state.takesPart() && !isSigned && sequence > state.instances.stableSequence()) {
+                sign(sequence, digest);
+            }
+        });
+    }
+
+    /** On CHECKPOINT, if it is signed and within the log: count it. */
+    void onCheckpoint(Vote vote) {
+        long sequence = vote.slot().sequence();
+        long membership = state.membershipOf(sequence);
+        boolean isCheckpoint = vote.kind() == SignedKind.CHECKPOINT
+                && vote.slot().regency() == 0
+                && sequence % state.settings.checkpointInterval() == 0;
+        if (state.require(isCheckpoint, Refusal.MALFORMED)
+                && state.requireOpen(sequence)
+                && state.require(vote.slot().membership() == membership, Refusal.OTHER_REGENCY)
+                && state.require(state.membership.numbered(membership).verifies(vote), Refusal.INVALID_SIGNATURE)) {
+            count(vote);
+        }
+    }
+
+    /** On the valid certificate of a newer checkpoint: use it. If this replica has not executed so far: fetch the state. */
+    void onStableCheckpoint(Certificate checkpoint) {
+        if (!state.require(checkpoint.sequence() > state.instances.stableSequence(), Refusal.NOT_NEEDED)
+                || !state.requireValid(checkpoint, SignedKind.CHECKPOINT)) {
+            return;
+        }
+        if (checkpoint.sequence() <= state.instances.executed()) {
+            proven(checkpoint);
+        } else {
+            state.emit(new Effect.Behind(checkpoint));
+        }
+    }
+
+    private void count(Vote vote) {
+        VoteBox box = votes.computeIfAbsent(vote.slot().sequence(), unused -> new VoteBox());
+        if (box.add(vote, 0).isPresent()) { // no equivocation: a replica that was repaired takes back what it said
+            box.remove(vote.replica());
+            box.add(vote);
+        }
+        box.anyCertificate(state.quorum()).ifPresent(this::proven);
+    }
+
+    /** A checkpoint that Q replicas have signed; it becomes stable here when this replica has executed as far. */
+    private void proven(Certificate certificate) {
+        if (certificate.sequence() > state.instances.stableSequence()
+                && proven.stream().noneMatch(known -> known.sequence() >= certificate.sequence())) {
+            proven = Optional.of(certificate);
+        }
+        stabilise();
+    }
+
+    /** Waits for the digest of its own state, which may differ. */
+    private void stabilise() {
+        proven.filter(certificate -> certificate.sequence() > state.instances.stableSequence()
+                        && ownStates.containsKey(certificate.sequence()))
+                .ifPresent(this::stabilise);
+    }
+
+    /** On Q CHECKPOINTs for the digest that this replica has too: the checkpoint is stable, so cut the log. */
+    private void stabilise(Certificate certificate) {
+        Optional<Digest> own = Optional.ofNullable(ownStates.get(certificate.sequence()));
+        if (own.filter(digest -> !digest.equals(certificate.digest())).isPresent()) {
+            diverged(certificate);
+            return;
+        }
+        if (own.isPresent()) {
+            state.setDiverged(false); // It has converged again without a state transfer.
+        }
+        state.instances.stabilise(certificate);
+        state.forgetBefore(certificate);
+        votes.headMap(certificate.sequence(), true).clear();
+        ownStates.headMap(certificate.sequence(), true).clear();
+        timeout.recover(state.waitingSinceMicros(), state.nowMicros);
+        state.emit(new Effect.Stable(certificate));
+    }
+
+    /** On Q CHECKPOINTs for another digest: stop voting and executing, and fetch the certified state. */
+    private void diverged(Certificate certificate) {
+        if (!state.isDiverged()) {
+            state.setDiverged(true);
+            state.emit(new Effect.Diverged(certificate));
+        }
+    }
+
+    /** On a state from others: drop this replica's own digests and votes. */
+    void onRestored(Certificate checkpoint) {
+        state.setDiverged(false);
+        ownStates.clear();
+        votes.values().forEach(box -> box.remove(state.me));
+        if (checkpoint.sequence() > state.instances.stableSequence()) {
+            stabilise(checkpoint); // A higher one may be certified, but it is not reached yet.
+        }
+        stabilise();
+    }
+
+    /** For peers that may have missed them. */
+    Iterable<Vote> ownVotes() {
+        return votes.values().stream().flatMap(box -> box.of(state.me).stream()).toList();
+    }
+}
