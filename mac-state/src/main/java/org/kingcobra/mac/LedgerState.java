@@ -11,6 +11,7 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.verify.OfflineVerifier;
+import org.kingcobra.mac.ledger.CoinRun;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopKind;
@@ -72,7 +73,7 @@ final class LedgerState {
     }
 
     private int movesSoFar(long newest) {
-        return Coins.hop(newest) >= periodHop.get() ? Coins.moves(newest) : 0;
+        return Coins.movesSince(newest, periodHop.get());
     }
 
     boolean exists(long serial) {
@@ -81,6 +82,10 @@ final class LedgerState {
 
     long value(int serial) {
         return denominations.get(coins.denomination(serial));
+    }
+
+    long value(CoinRun run, int i) {
+        return denominations.get(run.denomination(i));
     }
 
     /** How often the coin has moved. */
@@ -98,6 +103,11 @@ final class LedgerState {
         long newest = coins.newest(serial);
         long link = HopHistory.link(Coins.hop(newest), Coins.position(newest) + 1, kind);
         coins.move(serial, receiver, hops.append(serial, receiver, stamp, element, link), movesSoFar(newest) + 1);
+    }
+
+    /** As {@link #move} for the first so many transfers of a run. */
+    void moveAll(CoinRun run, int count, HopHistory.Stamp stamp, int firstElement) {
+        coins.moveAll(run, count, hops.appendAll(run, count, stamp, firstElement), periodHop.get());
     }
 
     /** To be called after a coin has moved to a participant who was new. */

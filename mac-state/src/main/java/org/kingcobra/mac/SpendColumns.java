@@ -37,11 +37,11 @@ final class SpendColumns {
     private static final int TABLE = tag(Transfer.RECEIVER_TABLE_FIELD_NUMBER);
     private static final int DEADLINE = Hold.DEADLINE_MICROS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
 
+    private final Column coins = new Column("coins");
     private final Column hops = new Column("hops");
     private final Column receivers = new Column("receivers");
     private final List<ClientId> table = new ArrayList<>();
-    private long[] coins = new long[64];
-    private int count;
+
     private long deadlineMicros;
 
     private static int tag(int field) {
@@ -49,19 +49,19 @@ final class SpendColumns {
     }
 
     int count() {
-        return count;
+        return coins.size;
     }
 
     long coin(int i) {
-        return coins[i];
+        return coins.elements[i];
     }
 
     int hop(int i) {
-        return hops.elements[i];
+        return (int) hops.elements[i];
     }
 
     int receiver(int i) {
-        return receivers.elements[receivers.size == 1 ? 0 : i];
+        return (int) receivers.elements[receivers.size == 1 ? 0 : i];
     }
 
     List<ClientId> table() {
@@ -89,8 +89,8 @@ final class SpendColumns {
         } catch (IOException e) {
             throw new InvalidProtocolBufferException(e);
         }
-        expect(count > 0, "at least one coin");
-        expect(hops.size == count, "as many hops as coins");
+        expect(count() > 0, "at least one coin");
+        expect(hops.size == count(), "as many hops as coins");
         expectShape(shape);
     }
 
@@ -98,7 +98,7 @@ final class SpendColumns {
         switch (shape) {
             case RECEIVERS ->
                 expect(
-                        (receivers.size == 1 || receivers.size == count) && deadlineMicros == 0,
+                        (receivers.size == 1 || receivers.size == count()) && deadlineMicros == 0,
                         "one receiver, or as many as coins, and no deadline");
             case PAYEE_AND_DEADLINE -> expect(receivers.size == 1, "one payee");
             case NOTHING_ELSE ->
@@ -107,7 +107,7 @@ final class SpendColumns {
     }
 
     private void clear() {
-        count = 0;
+        coins.size = 0;
         hops.size = 0;
         receivers.size = 0;
         table.clear();
@@ -116,11 +116,11 @@ final class SpendColumns {
 
     private void readField(int tag, CodedInputStream in) throws IOException {
         if (tag == COINS) {
-            readCoins(in);
+            coins.read(in);
         } else if (tag == HOPS) {
-            hops.read(in);
+            hops.readSmall(in);
         } else if (tag == RECEIVERS) {
-            receivers.read(in);
+            receivers.readSmall(in);
         } else if (tag == TABLE) {
             ByteString key = in.readBytes();
             expect(key.size() == ClientId.BYTES, "receivers of 32 bytes");
@@ -132,48 +132,57 @@ final class SpendColumns {
         }
     }
 
-    private void readCoins(CodedInputStream in) throws IOException {
-        int outer = in.pushLimit(in.readRawVarint32());
-        while (in.getBytesUntilLimit() > 0) {
-            if (count == coins.length) {
-                expect(count < COINS_MAX, "at most " + COINS_MAX + " coins");
-                coins = Arrays.copyOf(coins, count * 2);
-            }
-            coins[count++] = in.readUInt64();
-        }
-        in.popLimit(outer);
-    }
-
     private static void expect(boolean condition, String expected) throws InvalidProtocolBufferException {
         if (!condition) {
             throw new MalformedCommandException(expected);
         }
     }
 
-    /** Small numbers, not negative. */
+    /** A packed field of varints. */
     private static final class Column {
         private final String name;
-        private int[] elements = new int[64];
+        private long[] elements = new long[64];
         private int size;
 
         Column(String name) {
             this.name = name;
         }
 
-        void read(CodedInputStream in) throws IOException {
-            int outer = in.pushLimit(in.readRawVarint32());
-            while (in.getBytesUntilLimit() > 0) {
-                if (size == elements.length) {
-                    expect(size < COINS_MAX, "at most " + COINS_MAX + " " + name);
-                    elements = Arrays.copyOf(elements, size * 2);
-                }
-                int element = in.readUInt32();
-                if (element < 0) {
-                    throw new MalformedCommandException(name + " below 2^31");
-                }
-                elements[size++] = element;
+        /** Numbers of 32 bits that are not negative. */
+        void readSmall(CodedInputStream in) throws IOException {
+            if ((int) read(in) < 0) {
+                throw new MalformedCommandException(name + " below 2^31");
             }
-            in.popLimit(outer);
+        }
+
+        /** Returns the OR of the numbers. */
+        long read(CodedInputStream in) throws IOException {
+            byte[] bytes = in.readByteArray();
+            expect(bytes.length == 0 || bytes[bytes.length - 1] >= 0, "whole numbers");
+            int most = Math.min(COINS_MAX, size + bytes.length);
+            if (most > elements.length) {
+                elements = Arrays.copyOf(elements, Math.min(COINS_MAX, 2 * most));
+            }
+            long[] to = elements;
+            long all = 0;
+            int count = size;
+            int at = 0;
+            while (at < bytes.length && count < to.length) {
+                int next = bytes[at++];
+                long number = next & 0x7F;
+                for (int shift = 7; next < 0; shift += 7) {
+                    expect(shift < Long.SIZE, "numbers of at most 10 bytes");
+                    next = bytes[at++];
+                    number |= (next & 0x7FL) << shift;
+                }
+                to[count++] = number;
+                all |= number;
+            }
+            if (at < bytes.length) {
+                throw new MalformedCommandException("at most " + COINS_MAX + " " + name);
+            }
+            size = count;
+            return all;
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.mac;
 
+import org.kingcobra.mac.ledger.CoinRun;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopLink;
 
@@ -48,6 +49,24 @@ class TransferRule {
                         && state.mayMove(newest, receiver == NEWCOMER)
                 ? LedgerStatus.DONE
                 : checkLocked(coin, position);
+    }
+
+    /**
+     * How many transfers at the start of a run {@link #check} would answer with DONE. Their coins exist and differ, and
+     * their receivers have numbers.
+     *
+     * @param from the run's place in the columns
+     */
+    int allowed(int signer, CoinRun run, int count, SpendColumns columns, int from) {
+        for (int i = 0; i < count; i++) {
+            long newest = run.newest(i);
+            int position = Coins.position(newest);
+            boolean isHeld = columns.hop(from + i) == position && run.holder(i) == signer && run.isFree(i);
+            if (!isHeld || position >= HopLink.POSITION_MAX || !state.mayMove(newest, false)) {
+                return i;
+            }
+        }
+        return count;
     }
 
     private LedgerStatus checkLocked(int coin, int position) {

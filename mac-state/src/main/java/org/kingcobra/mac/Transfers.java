@@ -2,9 +2,11 @@ package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.mac.ledger.CoinRun;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
@@ -12,8 +14,8 @@ import org.kingcobra.mac.wire.TransferReply;
 
 /** Coins change hands: all that a command names or none, or each for itself. */
 final class Transfers {
-    /** Coins that are loaded into the cache together. */
-    private static final int PREFETCHED_COINS = 128;
+    /** Receivers whose credits are added up before their balances are touched. */
+    private static final int CREDITS = 256;
 
     private final LedgerState state;
     private final TransferRule rule;
@@ -22,12 +24,11 @@ final class Transfers {
     private final SpendColumns columns;
     private final Receivers receivers;
     private final List<LedgerStatus> statuses = new ArrayList<>();
-    private int creditedParticipant;
-    private long pendingCredit;
+    private final CoinRun run = new CoinRun();
+    private final int[] credited = new int[CREDITS];
+    private final long[] credits = new long[CREDITS];
+    private final BitSet usedCredits = new BitSet(CREDITS);
     private long debit;
-
-    @SuppressWarnings("UnusedVariable") // keeps the compiler from dropping the reads
-    private long prefetched;
 
     Transfers(LedgerState state, TransferRule rule, SpendColumns columns) {
         this.state = state;
@@ -44,7 +45,7 @@ final class Transfers {
         long hopsBefore = state.hops.size();
         int signer = begin(command);
         Stamp stamp = stamp(command);
-        for (int i = 0; i < columns.count(); i++) {
+        for (int i = transferRuns(signer, 0, stamp); i < columns.count(); i = transferRuns(signer, i + 1, stamp)) {
             LedgerStatus status = transfer(signer, i, stamp);
             if (!status.isDone()) {
                 return refusal(i, status, hopsBefore);
@@ -72,21 +73,21 @@ final class Transfers {
         int signer = begin(command);
         Stamp stamp = stamp(command);
         int count = columns.count();
-        for (int i = 0; i < count; i++) {
+        for (int i = transferRuns(signer, 0, stamp); i < count; i = transferRuns(signer, i + 1, stamp)) {
             LedgerStatus status = transfer(signer, i, stamp);
-            if (!status.isDone() || !statuses.isEmpty()) {
-                note(i, status);
+            if (!status.isDone()) {
+                doneUpTo(i).add(status);
             }
         }
         end(signer);
-        return statuses.isEmpty() ? Reply.DONE : Reply.done(answer(statuses));
+        return statuses.isEmpty() ? Reply.DONE : Reply.done(answer(doneUpTo(count)));
     }
 
-    private void note(int i, LedgerStatus status) {
+    private List<LedgerStatus> doneUpTo(int i) {
         while (statuses.size() < i) {
             statuses.add(LedgerStatus.DONE);
         }
-        statuses.add(status);
+        return statuses;
     }
 
     private ByteString answer(List<LedgerStatus> each) {
@@ -101,8 +102,11 @@ final class Transfers {
     private int begin(Ordered command) {
         receivers.resolve();
         statuses.clear();
-        creditedParticipant = 0;
-        pendingCredit = 0;
+        for (int slot = usedCredits.nextSetBit(0); slot >= 0; slot = usedCredits.nextSetBit(slot + 1)) {
+            credited[slot] = 0;
+            credits[slot] = 0;
+        }
+        usedCredits.clear();
         debit = 0;
         return state.participants.number(command.client());
     }
@@ -111,21 +115,51 @@ final class Transfers {
         return new Stamp(command.sequence(), command.index());
     }
 
-    /** Coins lie anywhere in memory. In a loop this short, the processor waits for many cache misses at once. */
-    private void prefetch(int from) {
-        int end = Math.min(from + PREFETCHED_COINS, columns.count());
-        long sum = 0;
-        for (int i = from; i < end; i++) {
-            long serial = columns.coin(i);
-            sum += state.exists(serial) ? state.coins.touch((int) serial) : 0;
+    /**
+     * Transfers run by run, and returns the first transfer that needs a look of its own. The rest of its run gets one too,
+     * so no coin is read more than twice.
+     */
+    private int transferRuns(int signer, int from, Stamp stamp) {
+        int next = from;
+        boolean goesOn = from % CoinRun.COINS_MAX == 0;
+        while (goesOn && next < columns.count()) {
+            int count = rule.allowed(signer, run, state.coins.readAll(run, fillRun(next)), columns, next);
+            if (count > 0) {
+                state.moveAll(run, count, stamp, next);
+                creditRun(count);
+            }
+            next += count;
+            goesOn = count == CoinRun.COINS_MAX;
         }
-        prefetched = sum;
+        return next;
+    }
+
+    /** Stops at a coin that does not exist or a receiver without a number. */
+    private int fillRun(int from) {
+        int count = Math.min(CoinRun.COINS_MAX, columns.count() - from);
+        for (int i = 0; i < count; i++) {
+            long serial = columns.coin(from + i);
+            int receiver = receivers.number(from + i);
+            if (!state.exists(serial) || receiver <= TransferRule.NEWCOMER) {
+                return i;
+            }
+            run.set(i, (int) serial, receiver);
+        }
+        return count;
+    }
+
+    private void creditRun(int count) {
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            long value = state.value(run, i);
+            sum += value;
+            credit(run.receiver(i), value);
+        }
+        debit += sum;
     }
 
     private LedgerStatus transfer(int signer, int i, Stamp stamp) {
-        if (i % PREFETCHED_COINS == 0) {
-            prefetch(i);
-        }
+
         long serial = columns.coin(i);
         int receiver = receivers.number(i);
         LedgerStatus status = rule.check(signer, serial, columns.hop(i), receiver);
@@ -149,24 +183,27 @@ final class Transfers {
         return LedgerStatus.DONE;
     }
 
-    /** Neighbouring transfers to one receiver touch her balance once. */
     private void credit(int receiver, long value) {
-        if (receiver != creditedParticipant) {
-            payPendingCredit();
-            creditedParticipant = receiver;
+        int slot = receiver & (CREDITS - 1);
+        if (credited[slot] != receiver) {
+            payCredit(slot);
+            credited[slot] = receiver;
+            usedCredits.set(slot);
         }
-        pendingCredit += value;
+        credits[slot] += value;
     }
 
-    private void payPendingCredit() {
-        if (pendingCredit > 0) {
-            state.books.credit(creditedParticipant, pendingCredit);
-            pendingCredit = 0;
+    private void payCredit(int slot) {
+        if (credits[slot] > 0) {
+            state.books.credit(credited[slot], credits[slot]);
+            credits[slot] = 0;
         }
     }
 
     private void end(int signer) {
-        payPendingCredit();
+        for (int slot = usedCredits.nextSetBit(0); slot >= 0; slot = usedCredits.nextSetBit(slot + 1)) {
+            payCredit(slot);
+        }
         if (debit > 0) {
             state.books.debit(signer, debit);
         }

@@ -23,7 +23,9 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     private final ColumnPages pages;
     private int size;
     /** The index and the old value of each write that may be undone. The journal has one record for all of an epoch. */
-    private long[] overwritten = {};
+    private int[] overwrittenIndexes = {};
+
+    private long[] overwrittenValues = {};
 
     private int overwrittenSize;
     private long journaledEpoch = -1;
@@ -45,6 +47,8 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     abstract void clear(int from, int to);
 
     abstract long element(int index);
+
+    abstract void gather(int[] indexes, int count, long[] to, int at);
 
     abstract void setElement(int index, long value);
 
@@ -71,26 +75,49 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     /** To be called before an element changes. */
     final void changing(int index, long oldValue) {
-        journalChange();
-        if (overwrittenSize == overwritten.length) {
-            overwritten =
-                    Arrays.copyOf(overwritten, Math.max(INITIAL_ELEMENTS, Math.multiplyExact(overwrittenSize, 2)));
-        }
-        overwritten[overwrittenSize] = index;
-        overwritten[overwrittenSize + 1] = oldValue;
-        overwrittenSize += 2;
+        int at = reserve(1);
+        overwrittenIndexes[at] = index;
+        overwrittenValues[at] = oldValue;
+        overwrittenSize++;
         pages.overwriting(index, oldValue);
     }
 
-    private void journalChange() {
+    /** To be called before the elements at the first so many indexes change. */
+    final void changing(int[] indexes, int count) {
+        int at = reserve(count);
+        checkIndexes(indexes, count);
+        System.arraycopy(indexes, 0, overwrittenIndexes, at, count);
+        gather(indexes, count, overwrittenValues, at);
+        overwrittenSize += count;
+        pages.overwriting(overwrittenIndexes, overwrittenValues, at, overwrittenSize);
+    }
+
+    final void checkIndexes(int[] indexes, int count) {
+        for (int i = 0; i < count; i++) {
+            checkIndex(indexes[i]);
+        }
+    }
+
+    private int reserve(int writes) {
+        journalChanges(writes);
+        if (writes > overwrittenValues.length - overwrittenSize) {
+            int larger = Math.multiplyExact(overwrittenSize + writes, 2);
+            overwrittenIndexes = Arrays.copyOf(overwrittenIndexes, larger);
+            overwrittenValues = Arrays.copyOf(overwrittenValues, larger);
+        }
+        return overwrittenSize;
+    }
+
+    private void journalChanges(int count) {
         if (journaledEpoch == journal.epoch()) {
-            journal.countNumber();
+            journal.countNumbers(count);
             return;
         }
         if (journal.isCommitted(journaledEpoch)) {
             overwrittenSize = 0;
         }
         journal.record(this, overwrittenSize, size);
+        journal.countNumbers(count - 1); // the record has counted one
         journaledEpoch = journal.epoch();
     }
 
@@ -102,7 +129,7 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     private void resize(int newSize) {
         checkArgument(newSize <= ELEMENTS_MAX, "expected at most %s elements, got %s", ELEMENTS_MAX, newSize);
-        journalChange();
+        journalChanges(1);
         if (newSize > capacity()) {
             setCapacity((int) Math.min(ELEMENTS_MAX, Math.max(newSize, capacity() + capacity() / 4L)));
         }
@@ -112,10 +139,10 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     @Override
     public final void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
         while (overwrittenSize > index) {
-            overwrittenSize -= 2;
-            int changed = (int) overwritten[overwrittenSize];
+            overwrittenSize--;
+            int changed = overwrittenIndexes[overwrittenSize];
             pages.overwriting(changed, element(changed));
-            setElement(changed, overwritten[overwrittenSize + 1]);
+            setElement(changed, overwrittenValues[overwrittenSize]);
         }
         truncate((int) oldNumber);
     }

@@ -52,6 +52,12 @@ final class ColumnPages {
         }
     }
 
+    void overwriting(int[] indexes, long[] oldValues, int from, int to) {
+        for (int i = from; i < to; i++) {
+            overwriting(indexes[i], oldValues[i]);
+        }
+    }
+
     /** To be called before the column shrinks to a size. */
     void truncating(int size) {
         for (int page = size >> pageShift; page < versions.length; page++) {

@@ -37,6 +37,22 @@ public final class IntColumn extends Column {
         elements[index] = value;
     }
 
+    /** Reads the elements at the first so many indexes. Much faster than one by one where they are not in the cache. */
+    public void getAll(int[] indexes, int count, int[] to) {
+        checkIndexes(indexes, count);
+        for (int i = 0; i < count; i++) {
+            to[i] = elements[indexes[i]];
+        }
+    }
+
+    /** Writes the elements at the first so many indexes, in order. */
+    public void setAll(int[] indexes, int count, int[] values) {
+        changing(indexes, count);
+        for (int i = 0; i < count; i++) {
+            elements[indexes[i]] = values[i];
+        }
+    }
+
     /** Appends one element and returns its index. */
     public int add(int value) {
         int index = append();
@@ -62,6 +78,13 @@ public final class IntColumn extends Column {
     @Override
     long element(int index) {
         return elements[index];
+    }
+
+    @Override
+    void gather(int[] indexes, int count, long[] to, int at) {
+        for (int i = 0; i < count; i++) {
+            to[at + i] = elements[indexes[i]];
+        }
     }
 
     @Override

@@ -77,7 +77,7 @@ public final class Journal {
 
     /**
      * Changes with every mark, undo and commit. The changes of one epoch are undone together or not at all. So a collection
-     * may record only the first of them, and {@link #countNumber count} the others.
+     * may record only the first of them, and {@link #countNumbers count} the others.
      */
     public long epoch() {
         return epoch;
@@ -88,9 +88,9 @@ public final class Journal {
         return earlierEpoch < committedEpoch;
     }
 
-    /** Counts the work of changing a number that an earlier record of this epoch covers. */
-    public void countNumber() {
-        work.count(NUMBER_STEPS);
+    /** Counts the work of changing numbers that a record of this epoch covers. */
+    public void countNumbers(int count) {
+        work.count((long) NUMBER_STEPS * count);
     }
 
     /**

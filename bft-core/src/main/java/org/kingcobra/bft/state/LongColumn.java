@@ -25,6 +25,22 @@ public final class LongColumn extends Column {
         elements[index] = value;
     }
 
+    /** Reads the elements at the first so many indexes. Much faster than one by one where they are not in the cache. */
+    public void getAll(int[] indexes, int count, long[] to) {
+        checkIndexes(indexes, count);
+        for (int i = 0; i < count; i++) {
+            to[i] = elements[indexes[i]];
+        }
+    }
+
+    /** Writes the elements at the first so many indexes, in order. */
+    public void setAll(int[] indexes, int count, long[] values) {
+        changing(indexes, count);
+        for (int i = 0; i < count; i++) {
+            elements[indexes[i]] = values[i];
+        }
+    }
+
     /** Appends one element and returns its index. */
     public int add(long value) {
         int index = append();
@@ -50,6 +66,13 @@ public final class LongColumn extends Column {
     @Override
     long element(int index) {
         return elements[index];
+    }
+
+    @Override
+    void gather(int[] indexes, int count, long[] to, int at) {
+        for (int i = 0; i < count; i++) {
+            to[at + i] = elements[indexes[i]];
+        }
     }
 
     @Override

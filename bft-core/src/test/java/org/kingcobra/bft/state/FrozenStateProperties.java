@@ -3,6 +3,8 @@ package org.kingcobra.bft.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -112,6 +114,52 @@ class FrozenStateProperties {
         contents.longs.set(1, 1);
         contents.longs.set(9_999, 1);
         assertEquals(2 * PAGE_BYTES, copiedBytes(image));
+    }
+
+    @Example
+    void aFewWritesToEveryPageCopyNone() {
+        LongColumn column = new LongColumn(new Journal());
+        column.grow(100 * LongColumn.PAGE_ELEMENTS);
+        List<Page> pages = column.pages();
+        for (int index = 0; index < column.size(); index += 1_000) {
+            column.set(index, 1);
+        }
+        assertTrue(pages.stream().mapToLong(Page::copiedBytes).sum() < Journal.PAGE_BYTES);
+    }
+
+    /** Pages are large enough here to keep overwritten values. They are first read many versions later. */
+    @Property(tries = 50)
+    void oldPagesOfColumnsStay(@ForAll long seed) {
+        Random random = new Random(seed);
+        Journal journal = new Journal(2_048);
+        LongColumn longs = new LongColumn(journal);
+        IntColumn ints = new IntColumn(journal);
+        List<List<Page>> kept = new ArrayList<>();
+        List<ByteString> expected = new ArrayList<>();
+        for (int command = 0; command < 80; command++) {
+            longs.grow(1 + random.nextInt(40));
+            ints.grow(longs.size() - ints.size());
+            int[] indexes = random.ints(random.nextInt(1 << random.nextInt(8)), 0, longs.size())
+                    .toArray();
+            longs.setAll(indexes, indexes.length, random.longs(indexes.length).toArray());
+            ints.setAll(indexes, indexes.length, random.ints(indexes.length).toArray());
+            for (Column column : List.of(longs, ints)) {
+                ByteBuffer bytes = ByteBuffer.allocate(column.size() * (column == longs ? Long.BYTES : Integer.BYTES));
+                column.write(0, column.size(), bytes);
+                expected.add(ByteString.copyFrom(bytes));
+                kept.add(column.pages());
+            }
+            if (random.nextInt(4) == 0) {
+                journal.undoTo(0);
+            }
+            journal.commit();
+        }
+        for (int i = 0; i < kept.size(); i++) {
+            assertEquals(
+                    expected.get(i),
+                    ByteString.copyFrom(kept.get(i).stream().map(Page::bytes).toList()));
+            kept.get(i).forEach(page -> assertEquals(Digest.of(page.bytes()), page.digest()));
+        }
     }
 
     private static long copiedBytes(StateImage image) {

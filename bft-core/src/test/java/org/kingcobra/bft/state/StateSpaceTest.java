@@ -136,12 +136,14 @@ class StateSpaceTest {
 
     @Test
     void theJournalOfOneCommandIsAsLargeAsItMustBe() {
+        int mark = 0;
         for (int i = 0; i < 5_000; i++) {
+            mark = i == 2 ? journal.mark() : mark;
             longs.add(i);
             cell.set("value " + i);
         }
-        assertEquals(10_000, journal.mark());
-        journal.undoTo(4);
+        assertEquals(5_002, journal.mark()); // of the column, one record before the mark and one after it
+        journal.undoTo(mark);
         assertEquals(2, longs.size());
         assertEquals("value 1", cell.get());
         journal.commit();

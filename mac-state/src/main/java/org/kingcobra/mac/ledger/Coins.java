@@ -13,11 +13,11 @@ public final class Coins {
     /** Moves in a row that are counted. */
     public static final int MOVES_MAX = 255;
 
-    private static final int DENOMINATION_MASK = 0xFF;
+    static final int DENOMINATION_MASK = 0xFF;
     private static final int ESCROWED = 1 << 8;
     private static final int RETIRED = 1 << 9;
     private static final int REAPED = 1 << 10;
-    private static final int LOCKED = ESCROWED | RETIRED;
+    static final int LOCKED = ESCROWED | RETIRED;
 
     private static final int POSITION_SHIFT = 8;
     private static final int HOP_SHIFT = 32;
@@ -87,9 +87,31 @@ public final class Coins {
         return isRetired(serial) ? 0 : 1;
     }
 
-    /** Reads all that a move reads of a coin. The result means nothing. */
-    public long touch(int serial) {
-        return newest.get(serial - 1) + holders.get(serial - 1) + states.get(serial - 1);
+    /** Reads the first so many coins of a run, up to one that it names twice. Returns how many were read. */
+    public int readAll(CoinRun run, int count) {
+        int distinct = run.distinct(count);
+        newest.getAll(run.indexes, distinct, run.newest);
+        holders.getAll(run.indexes, distinct, run.holders);
+        states.getAll(run.indexes, distinct, run.states);
+        return distinct;
+    }
+
+    /** As {@link #move} for the first so many coins of a run, by consecutive hops. */
+    public void moveAll(CoinRun run, int count, long firstHop, long periodHop) {
+        for (int i = 0; i < count; i++) {
+            run.moved[i] = moved(run.newest[i], firstHop + i, movesSince(run.newest[i], periodHop) + 1);
+        }
+        holders.setAll(run.indexes, count, run.receivers);
+        newest.setAll(run.indexes, count, run.moved);
+    }
+
+    private static long moved(long newest, long hop, int moves) {
+        return hop << HOP_SHIFT | (position(newest) + 1L) << POSITION_SHIFT | Math.min(moves, MOVES_MAX);
+    }
+
+    /** How often a coin has moved in the period that began with a hop. */
+    public static int movesSince(long newest, long periodHop) {
+        return hop(newest) >= periodHop ? moves(newest) : 0;
     }
 
     /** What {@link #hop}, {@link #position} and {@link #moves} read. */
@@ -119,8 +141,7 @@ public final class Coins {
      */
     public void move(int serial, int holder, long hop, int moves) {
         holders.set(serial - 1, holder);
-        long position = position(newest(serial)) + 1L;
-        newest.set(serial - 1, hop << HOP_SHIFT | position << POSITION_SHIFT | Math.min(moves, MOVES_MAX));
+        newest.set(serial - 1, moved(newest(serial), hop, moves));
     }
 
     /** Counts more moves in the period of the newest hop than there were. */

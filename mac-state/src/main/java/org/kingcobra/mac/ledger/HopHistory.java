@@ -12,9 +12,12 @@ public final class HopHistory {
     public static final String COLLECTION = "hops";
 
     private static final int COIN = 0;
+    private static final int SEQUENCE = 1;
+    private static final int PLACE = 2;
     private static final int LINK = 3;
 
     private final RecordLog log;
+    private long[] words = {};
 
     public HopHistory(StateSpace state) {
         log = state.add(COLLECTION, new RecordLog(state.journal()));
@@ -38,6 +41,22 @@ public final class HopHistory {
         long coin = (long) serial << Integer.SIZE | receiver;
         long place = (long) stamp.command() << Integer.SIZE | element;
         return log.append(coin, stamp.sequence(), place, link) + 1L;
+    }
+
+    /** Appends a hop for each of the first so many transfers of a run, and returns the number of the first. */
+    public long appendAll(CoinRun run, int count, Stamp stamp, int firstElement) {
+        if (words.length < count * PackedBlock.WORDS) {
+            words = new long[count * PackedBlock.WORDS];
+        }
+        long place = (long) stamp.command() << Integer.SIZE | firstElement;
+        for (int i = 0; i < count; i++) {
+            int at = i * PackedBlock.WORDS;
+            words[at + COIN] = (run.indexes[i] + 1L) << Integer.SIZE | run.receivers[i];
+            words[at + SEQUENCE] = stamp.sequence();
+            words[at + PLACE] = place + i;
+            words[at + LINK] = link(Coins.hop(run.newest[i]), Coins.position(run.newest[i]) + 1, HopKind.TRANSFERRED);
+        }
+        return log.appendAll(words, count) + 1L;
     }
 
     /** What a hop says of its place in the trail. */

@@ -64,18 +64,35 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
 
     /** Appends one record and returns its index. */
     int append(long first, long second, long third, long fourth) {
-        if (journaledEpoch == journal.epoch()) {
-            journal.countNumber();
-        } else {
-            journal.record(this, -1, size);
-            journaledEpoch = journal.epoch();
-        }
+        journalRecords(1);
         int at = nextPlace();
         open[at] = first;
         open[at + 1] = second;
         open[at + 2] = third;
         open[at + 3] = fourth;
         return size++;
+    }
+
+    /** Appends the first so many records of four words each, and returns the index of the first. */
+    int appendAll(long[] words, int count) {
+        journalRecords(count);
+        int first = size;
+        while (size < first + count) {
+            int at = nextPlace();
+            int records = Math.min(first + count - size, BLOCK_RECORDS - size % BLOCK_RECORDS);
+            System.arraycopy(words, (size - first) * WORDS, open, at, records * WORDS);
+            size += records;
+        }
+        return first;
+    }
+
+    private void journalRecords(int count) {
+        boolean isFirst = journaledEpoch != journal.epoch();
+        if (isFirst) {
+            journal.record(this, -1, size);
+            journaledEpoch = journal.epoch();
+        }
+        journal.countNumbers(isFirst ? count - 1 : count);
     }
 
     private int nextPlace() {

@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -80,8 +83,8 @@ class RecordLogProperties {
     @Example
     void pagesThatAreNoRecordsAreRefused() {
         RecordLog log = filled(0);
-        ByteString whole = ByteString.copyFrom(new byte[64 << 10]);
-        List<Page> gap = List.of(Page.of(whole.substring(32)), Page.of(whole));
+        ByteString whole = filled(2_048).pages().get(0).bytes();
+        List<Page> gap = List.of(filled(2_016).pages().get(0), Page.of(whole));
         assertThrows(MalformedStateException.class, () -> log.restore(gap));
         assertThrows(MalformedStateException.class, () -> log.restore(List.of(Page.of(whole.substring(1)))));
     }
@@ -93,6 +96,53 @@ class RecordLogProperties {
             roots.add(filled(size).root());
         }
         assertEquals(200, roots.stream().distinct().count());
+    }
+
+    /** With small pages, so that they are sealed, and unsealed by an undo. */
+    @Property(tries = 100)
+    void wordsOfAnyWidthSurvivePackingUndoingAndRestoring(@ForAll long seed) throws MalformedStateException {
+        Random random = new Random(seed);
+        Journal journal = new Journal(2_048);
+        RecordLog log = new RecordLog(journal);
+        List<Long> expected = new ArrayList<>();
+        for (int command = 0; command < 8; command++) {
+            long mask = -1L >>> random.nextInt(64) << random.nextInt(64);
+            long[] words = random.longs(4L + 4L * random.nextInt(300))
+                    .map(word -> (word & mask) ^ seed)
+                    .toArray();
+            log.appendAll(words, words.length / 4);
+            if (random.nextBoolean()) {
+                assertTrue(log.proof(random.nextInt(log.size())).leadsTo(log.root()));
+            }
+            if (random.nextBoolean()) {
+                journal.undoTo(0);
+            } else {
+                expected.addAll(Longs.asList(words));
+            }
+            journal.commit();
+        }
+        RecordLog copy = new RecordLog(journal);
+        copy.restore(log.pages());
+        assertEquals(log.root(), copy.root());
+        assertEquals(
+                expected,
+                IntStream.range(0, 4 * copy.size())
+                        .mapToObj(i -> copy.word(i / 4, i % 4))
+                        .toList());
+    }
+
+    @Property(tries = 500)
+    void aDamagedPageIsRefusedOrIsAnotherLog(
+            @ForAll @IntRange(max = 999) int place, @ForAll @IntRange(min = 1, max = 255) int flipped) {
+        byte[] bytes = filled(34).pages().get(0).bytes().toByteArray();
+        bytes[place % bytes.length] ^= (byte) flipped;
+        RecordLog log = filled(0);
+        try {
+            log.restore(List.of(Page.of(ByteString.copyFrom(bytes))));
+            assertNotEquals(filled(34).root(), log.root());
+        } catch (MalformedStateException e) {
+            assertTrue(String.valueOf(e.getMessage()).startsWith("expected "));
+        }
     }
 
     private static RecordLog filled(int size) {

@@ -1,0 +1,69 @@
+package org.kingcobra.mac.ledger;
+
+import com.google.common.primitives.Ints;
+import java.util.Arrays;
+
+/**
+ * Neighbouring transfers of one command, as columns. Coins lie anywhere in memory. Short loops over a run let the
+ * processor wait for many cache misses at once.
+ */
+public final class CoinRun {
+    /** Few enough to stay in the cache between reading and writing. */
+    public static final int COINS_MAX = 128;
+
+    private static final int SEEN_BITS = 13;
+    private static final int SCATTER = 0x9E3779B9;
+
+    /** Serial numbers minus 1. */
+    final int[] indexes = new int[COINS_MAX];
+
+    final int[] receivers = new int[COINS_MAX];
+    // of each coin before the run
+    final int[] holders = new int[COINS_MAX];
+    final int[] states = new int[COINS_MAX];
+    final long[] newest = new long[COINS_MAX];
+    /** What {@link #newest} becomes. */
+    final long[] moved = new long[COINS_MAX];
+
+    /** A filter that spares most searches for an earlier transfer of the same coin. */
+    private final long[] seen = new long[(1 << SEEN_BITS) / Long.SIZE];
+
+    public void set(int i, int serial, int receiver) {
+        indexes[i] = serial - 1;
+        receivers[i] = receiver;
+    }
+
+    /** How many of the first so many coins come before one is named a second time. */
+    int distinct(int count) {
+        Arrays.fill(seen, 0);
+        for (int i = 0; i < count; i++) {
+            int bit = (indexes[i] * SCATTER) >>> (Integer.SIZE - SEEN_BITS);
+            long word = seen[bit / Long.SIZE];
+            if ((word >>> bit & 1) != 0 && Ints.indexOf(indexes, indexes[i]) < i) {
+                return i;
+            }
+            seen[bit / Long.SIZE] = word | 1L << bit;
+        }
+        return count;
+    }
+
+    public int receiver(int i) {
+        return receivers[i];
+    }
+
+    public int holder(int i) {
+        return holders[i];
+    }
+
+    public boolean isFree(int i) {
+        return (states[i] & Coins.LOCKED) == 0;
+    }
+
+    public int denomination(int i) {
+        return states[i] & Coins.DENOMINATION_MASK;
+    }
+
+    public long newest(int i) {
+        return newest[i];
+    }
+}
