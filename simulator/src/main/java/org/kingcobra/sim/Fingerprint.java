@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Digest;
 
 /**
  * Eight bytes that tell a message from others: of which type it is and what it says, the same on every Java machine. No protection
- * against whoever wants two messages to look alike; cheap enough for each message that passes.
+ * against an attacker who wants two messages to look alike; cheap enough for each message that passes.
  */
 final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
@@ -44,6 +44,8 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
             mix(1).mix(request.bytes());
         } else if (message instanceof SimMessage.Answer answer) {
             mix(2).mix(answer.reply());
+        } else if (message instanceof SimMessage.Refusal refusal) {
+            mix(0).mix(refusal.bytes()).mix(refusal.busy().firstOperation());
         } else if (message instanceof SimMessage.Read read) {
             mix(3).mix(read.number()).mix(read.minimum()).mix(read.operation().service());
             mix(read.operation().payload());

@@ -15,11 +15,11 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 final class SimEvents {
     private record Place(String topic, long number) {}
 
-    private final SimClient.World world;
+    private final GroupWorld world;
     private final Map<Place, ReplyCollector> told = new HashMap<>(); // never iterated
     private final Map<String, Long> latest = new HashMap<>(); // never iterated
 
-    SimEvents(SimClient.World world) {
+    SimEvents(GroupWorld world) {
         this.world = world;
     }
 
@@ -48,7 +48,7 @@ final class SimEvents {
             Leaf told = Leaf.parseFrom(leaf);
             return told.hasEvent() ? Optional.of(told.getEvent()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
-            return Optional.empty(); // a lie, or damaged on the way
+            return Optional.empty(); // falsified, or damaged on the way
         }
     }
 }

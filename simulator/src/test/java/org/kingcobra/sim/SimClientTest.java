@@ -22,7 +22,7 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
-/** Clients in simulation, honest and not, and replicas that lie to them. */
+/** Clients in simulation, honest and not, and replicas that deceive them. */
 class SimClientTest {
     private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
     private static final long HOUR_MICROS = 3_600_000_000L;
@@ -96,7 +96,7 @@ class SimClientTest {
     @Test
     void oneReplicaThatSignsWrongAnswersIsNotBelievedAndNamed() {
         group.setFaulty(3);
-        new ByzantineSeats(group).lie(3, Behaviour.LYING_REPLIES, 0, TimeSpan.EVER_MICROS);
+        new ByzantineSeats(group).misbehave(3, Behaviour.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
         runWell();
         assertTrue(blamed.stream().anyMatch(ReplicaFault::isProof));
         assertTrue(blamed.stream().allMatch(fault -> fault.replica() == 3));
@@ -126,5 +126,21 @@ class SimClientTest {
         runWell();
         assertTrue(recalled.size() >= 2, "expected f+1 memories, got " + recalled.size());
         assertEquals(List.of(), blamed);
+    }
+
+    @Test
+    void clientsOfAnOverloadedGroupResendOnBusyAndAreAllAnswered() {
+        ClientPace eager = new ClientPace(10, HOUR_MICROS, HOUR_MICROS, 200);
+        SimGroup crowded = new SimGroup(
+                3, new SimGroup.Shape(4, Workloads.named("counter").sized(new Size(1, 200, 1)), eager, SETTINGS));
+        List<SimMessage> messages = new ArrayList<>();
+        crowded.observe(new Observer() {
+            @Override
+            public void sent(long atMicros, int from, int to, SimMessage message) {
+                messages.add(message);
+            }
+        });
+        assertTrue(crowded.run(MINUTE_MICROS), crowded.toString());
+        assertTrue(messages.stream().anyMatch(SimMessage.Refusal.class::isInstance));
     }
 }
