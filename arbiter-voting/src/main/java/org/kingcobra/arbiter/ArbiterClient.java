@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.arbiter.wire.SentenceList;
@@ -74,7 +74,7 @@ public final class ArbiterClient {
         return submit(ArbiterCommands.sealVote(id, commitment));
     }
 
-    public CompletableFuture<Reply> openVote(CaseId id, Vote vote, ByteString salt) {
+    public CompletableFuture<Reply> openVote(CaseId id, ArbiterVote vote, ByteString salt) {
         return submit(ArbiterCommands.openVote(id, vote, salt));
     }
 

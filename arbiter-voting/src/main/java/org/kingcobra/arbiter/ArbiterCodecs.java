@@ -4,10 +4,10 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.arbiter.tally.TrackRecord;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.CaseFileMessage;
 import org.kingcobra.arbiter.wire.ExhibitMessage;
 import org.kingcobra.arbiter.wire.LiftedMessage;
@@ -54,7 +54,7 @@ final class ArbiterCodecs {
     private static OpenCase openCase(OpenCaseMessage message) {
         return new OpenCase(
                 caseFile(message.getFile()),
-                Stage.valueOf(message.getStage()),
+                CaseStage.valueOf(message.getStage()),
                 message.getDeadlineMicros(),
                 new Digest(message.getDigest()),
                 clients(message.getPanelList()),
@@ -158,13 +158,13 @@ final class ArbiterCodecs {
     private static SeatMessage message(Verdict.Seat seat) {
         return SeatMessage.newBuilder()
                 .setArbiter(seat.arbiter().key())
-                .setVote(seat.vote().map(Vote::name).orElse(""))
+                .setVote(seat.vote().map(ArbiterVote::name).orElse(""))
                 .build();
     }
 
     private static Verdict.Seat seat(SeatMessage message) {
-        Optional<Vote> vote =
-                message.getVote().isEmpty() ? Optional.empty() : Optional.of(Vote.valueOf(message.getVote()));
+        Optional<ArbiterVote> vote =
+                message.getVote().isEmpty() ? Optional.empty() : Optional.of(ArbiterVote.valueOf(message.getVote()));
         return new Verdict.Seat(new ClientId(message.getArbiter()), vote);
     }
 

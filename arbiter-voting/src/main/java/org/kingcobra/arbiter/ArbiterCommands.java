@@ -3,7 +3,7 @@ package org.kingcobra.arbiter;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.ArbiterCommand;
 import org.kingcobra.arbiter.wire.AttachedEvidence;
 import org.kingcobra.arbiter.wire.EnrolArbiter;
@@ -76,7 +76,7 @@ public final class ArbiterCommands {
                 .setSealVote(SealVote.newBuilder().setCaseId(id.number()).setCommitment(commitment.bytes())));
     }
 
-    public static ByteString openVote(CaseId id, Vote vote, ByteString salt) {
+    public static ByteString openVote(CaseId id, ArbiterVote vote, ByteString salt) {
         return encode(ArbiterCommand.newBuilder()
                 .setOpenVote(OpenVote.newBuilder()
                         .setCaseId(id.number())

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -28,16 +28,16 @@ public record ArbiterProgram(ClientId self, ByteString secret, Strategy strategy
 
     /** How she votes on a file; must give the same vote whenever asked about the same file. */
     public interface Strategy {
-        Vote vote(CaseFile file);
+        ArbiterVote vote(CaseFile file);
 
         /** Follows the evidence: see {@link HonestStrategy}. */
         Strategy HONEST = new HonestStrategy();
 
         /** Convicts whoever comes. */
-        Strategy ALWAYS_GUILTY = file -> Vote.GUILTY;
+        Strategy ALWAYS_GUILTY = file -> ArbiterVote.GUILTY;
 
         /** Acquits whoever comes. */
-        Strategy ALWAYS_INNOCENT = file -> Vote.INNOCENT;
+        Strategy ALWAYS_INNOCENT = file -> ArbiterVote.INNOCENT;
     }
 
     /** The payload of her next command to the arbiters' service; nothing where nothing is asked of her. */
@@ -82,5 +82,25 @@ public record ArbiterProgram(ClientId self, ByteString secret, Strategy strategy
     @Override
     public String toString() {
         return "arbiter " + self.abbreviated();
+    }
+
+    /**
+     * Follows what can be checked and gives the benefit of the doubt: words alone, a gap in a disputed coin's trail, evidence on
+     * both sides, or a single statistical alarm leave a case undecided. Less evidence for the accusation never makes its vote worse
+     * for the accused.
+     */
+    static final class HonestStrategy implements ArbiterProgram.Strategy {
+        @Override
+        public ArbiterVote vote(CaseFile file) {
+            if (file.exhibits().stream().anyMatch(exhibit -> exhibit.finding().isProof())) {
+                return ArbiterVote.GUILTY;
+            }
+            boolean corroborated = file.speaksForTheAccusation();
+            boolean refuted = file.count(Finding.REFUTES) > 0;
+            if (refuted && !corroborated) {
+                return ArbiterVote.INNOCENT;
+            }
+            return corroborated && !refuted && file.trailIsComplete() ? ArbiterVote.GUILTY : ArbiterVote.INSUFFICIENT;
+        }
     }
 }

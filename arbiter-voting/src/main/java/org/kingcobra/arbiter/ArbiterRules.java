@@ -72,7 +72,7 @@ public record ArbiterRules(
             this(gatheringMicros, lotteryMicros, votingMicros, reopenMicros, MONTH_MICROS);
         }
 
-        long after(Stage stage) {
+        long after(CaseStage stage) {
             return switch (stage) {
                 case GATHERING -> gatheringMicros;
                 case SEALING_CONTRIBUTIONS, OPENING_CONTRIBUTIONS -> lotteryMicros;

@@ -6,9 +6,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.TrackRecord;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.ArbiterCommand;
 import org.kingcobra.arbiter.wire.OpenContribution;
 import org.kingcobra.arbiter.wire.OpenVote;
@@ -47,19 +47,19 @@ public final class ArbiterService implements Service {
 
     private final ArbiterState state;
     private final Neighbours neighbours;
-    private final Clerk clerk;
+    private final ArbiterRoll arbiterRoll;
     private final Proceedings proceedings;
     private final Intake intake;
-    private final Bench bench;
+    private final SealedVoting voting;
 
-    private ArbiterService(Chamber chamber) {
-        Sentencing sentencing = new Sentencing(chamber);
-        state = chamber.state();
-        neighbours = chamber.neighbours();
-        clerk = new Clerk(chamber);
-        proceedings = new Proceedings(chamber, sentencing);
-        intake = new Intake(chamber, proceedings, sentencing);
-        bench = new Bench(state, proceedings);
+    private ArbiterService(ArbiterContext arbiters) {
+        Sentencing sentencing = new Sentencing(arbiters);
+        state = arbiters.state();
+        neighbours = arbiters.neighbours();
+        arbiterRoll = new ArbiterRoll(arbiters);
+        proceedings = new Proceedings(arbiters, sentencing);
+        intake = new Intake(arbiters, proceedings, sentencing);
+        voting = new SealedVoting(state, proceedings);
     }
 
     /** The service in a cloud: above {@link CloudNeighbours money, fusion and the market} of the group of this genesis. */
@@ -83,7 +83,7 @@ public final class ArbiterService implements Service {
         return new Mount(
                 TAG,
                 NAME,
-                space -> new ArbiterService(new Chamber(
+                space -> new ArbiterService(new ArbiterContext(
                         rules,
                         new ArbiterState(space, rules, neighbours),
                         new Examiner(all, space.work()),
@@ -112,14 +112,14 @@ public final class ArbiterService implements Service {
             return Reply.malformed("expected an ArbiterCommand");
         }
         Reply reply = apply(decoded.get(), new Turn(command, context));
-        state.work.spend(reply.result().size() / Chamber.BYTES_PER_STEP);
+        state.work.spend(reply.result().size() / ArbiterContext.BYTES_PER_STEP);
         return reply;
     }
 
     private Reply apply(ArbiterCommand command, Turn turn) {
         return switch (command.getCommandCase()) {
-            case ENROL -> clerk.enrol(command.getEnrol().getArbiter(), turn);
-            case STRIKE_OFF -> clerk.strikeOff(command.getStrikeOff().getArbiter(), turn);
+            case ENROL -> arbiterRoll.enrol(command.getEnrol().getArbiter(), turn);
+            case STRIKE_OFF -> arbiterRoll.strikeOff(command.getStrikeOff().getArbiter(), turn);
             case SUBMIT_EXHIBIT -> submitExhibit(command.getSubmitExhibit(), turn);
             case SEAL_CONTRIBUTION -> sealContribution(command.getSealContribution(), turn);
             case OPEN_CONTRIBUTION -> openContribution(command.getOpenContribution(), turn);
@@ -127,11 +127,12 @@ public final class ArbiterService implements Service {
             case OPEN_VOTE -> openVote(command.getOpenVote(), turn);
             case READ_CASE ->
                 inCase(command.getReadCase().getCaseId(), open -> Reply.done(ArbiterCodecs.OPEN_CASE.encode(open)));
-            case READ_VERDICT -> clerk.readVerdict(command.getReadVerdict().getCaseId());
-            case READ_DOCKET -> clerk.readDocket(command.getReadDocket().getFromCaseId());
-            case LIFT_SENTENCE -> clerk.liftSentence(command.getLiftSentence(), turn);
+            case READ_VERDICT ->
+                arbiterRoll.readVerdict(command.getReadVerdict().getCaseId());
+            case READ_DOCKET -> arbiterRoll.readDocket(command.getReadDocket().getFromCaseId());
+            case LIFT_SENTENCE -> arbiterRoll.liftSentence(command.getLiftSentence(), turn);
             case READ_SENTENCES ->
-                clerk.readSentences(command.getReadSentences().getClient());
+                arbiterRoll.readSentences(command.getReadSentences().getClient());
             case COMMAND_NOT_SET -> Reply.malformed("expected one of the arbiters' commands, got none");
         };
     }
@@ -146,29 +147,29 @@ public final class ArbiterService implements Service {
         ByteString commitment = seal.getCommitment();
         return notSecretBytes("commitment", commitment)
                 .orElseGet(() ->
-                        inCase(seal.getCaseId(), open -> bench.sealContribution(open, new Digest(commitment), turn)));
+                        inCase(seal.getCaseId(), open -> voting.sealContribution(open, new Digest(commitment), turn)));
     }
 
     private Reply openContribution(OpenContribution reveal, Turn turn) {
         return notSecretBytes("nonce", reveal.getNonce())
                 .orElseGet(() ->
-                        inCase(reveal.getCaseId(), open -> bench.openContribution(open, reveal.getNonce(), turn)));
+                        inCase(reveal.getCaseId(), open -> voting.openContribution(open, reveal.getNonce(), turn)));
     }
 
     private Reply sealVote(SealVote seal, Turn turn) {
         ByteString commitment = seal.getCommitment();
         return notSecretBytes("commitment", commitment)
-                .orElseGet(() -> inCase(seal.getCaseId(), open -> bench.sealVote(open, new Digest(commitment), turn)));
+                .orElseGet(() -> inCase(seal.getCaseId(), open -> voting.sealVote(open, new Digest(commitment), turn)));
     }
 
     private Reply openVote(OpenVote reveal, Turn turn) {
         if (reveal.getVote() == VoteCode.VOTE_UNSPECIFIED || reveal.getVote() == VoteCode.UNRECOGNIZED) {
             return Reply.malformed("expected a vote: guilty, insufficient or innocent");
         }
-        Vote vote = Vote.valueOf(reveal.getVote().name());
+        ArbiterVote vote = ArbiterVote.valueOf(reveal.getVote().name());
         return notSecretBytes("salt", reveal.getSalt())
                 .orElseGet(
-                        () -> inCase(reveal.getCaseId(), open -> bench.openVote(open, vote, reveal.getSalt(), turn)));
+                        () -> inCase(reveal.getCaseId(), open -> voting.openVote(open, vote, reveal.getSalt(), turn)));
     }
 
     private static Optional<Reply> notSecretBytes(String what, ByteString bytes) {

@@ -4,7 +4,7 @@ import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.List;
 import java.util.Set;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.arbiter.Remembered.Span;
 import org.kingcobra.arbiter.tally.TrackRecord;
 import org.kingcobra.bft.model.ClientId;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.arbiter.Remembered.Span;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.arbiter.wire.JudgedMessage;

@@ -70,7 +70,7 @@ final class Examiner {
     }
 
     private Conclusion verify(EvidenceVerifier verifier, ClientId accused, ByteString content) {
-        work.spend(SIGNATURE_STEPS * verifier.signaturesMax() + content.size() / Chamber.BYTES_PER_STEP);
+        work.spend(SIGNATURE_STEPS * verifier.signaturesMax() + content.size() / ArbiterContext.BYTES_PER_STEP);
         return verifier.verify(accused, content);
     }
 

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.arbiter.Examiner.Examined;
 import org.kingcobra.arbiter.tally.Judgement;
 import org.kingcobra.arbiter.tally.Outcome;
@@ -21,14 +21,14 @@ import org.kingcobra.bft.model.ClientId;
  * refused, since that would refuse the command that brought the offence to light: it waits.
  */
 final class Intake {
-    private final Chamber chamber;
+    private final ArbiterContext arbiters;
     private final Docket docket;
     private final Proceedings proceedings;
     private final Sentencing sentencing;
 
-    Intake(Chamber chamber, Proceedings proceedings, Sentencing sentencing) {
-        this.chamber = chamber;
-        this.docket = chamber.state().docket;
+    Intake(ArbiterContext arbiters, Proceedings proceedings, Sentencing sentencing) {
+        this.arbiters = arbiters;
+        this.docket = arbiters.state().docket;
         this.proceedings = proceedings;
         this.sentencing = sentencing;
     }
@@ -48,7 +48,7 @@ final class Intake {
         if (!file.isParty(turn.client())) {
             return Reply.refused(ArbiterStatus.NOT_A_PARTY);
         }
-        if (open.stage() != Stage.GATHERING) {
+        if (open.stage() != CaseStage.GATHERING) {
             return Reply.refused(ArbiterStatus.CASE_IS_CLOSED_FOR_EVIDENCE);
         }
         if (item.content().size() > Exhibit.CONTENT_BYTES_MAX) {
@@ -56,7 +56,7 @@ final class Intake {
         }
         boolean defends = turn.client().equals(accused);
         Accusation.Item brought = defends ? Accusation.Item.statement(item.content()) : item;
-        Examined examined = chamber.examiner().fromParticipant(accused, turn.client(), brought);
+        Examined examined = arbiters.examiner().fromParticipant(accused, turn.client(), brought);
         if (examined.isProof()) {
             return convict(accused, file.charge().subject(), examined, Optional.of(turn.client()), turn);
         }
@@ -80,8 +80,8 @@ final class Intake {
         }
         check(complainant.equals(turn.client()), "a report of %s in a command of %s", complainant, turn.client());
         List<Examined> examined = accusation.evidence().stream()
-                .map(item -> chamber.examiner().read(item.content()))
-                .map(item -> chamber.examiner().fromParticipant(accusation.accused(), complainant, item))
+                .map(item -> arbiters.examiner().read(item.content()))
+                .map(item -> arbiters.examiner().fromParticipant(accusation.accused(), complainant, item))
                 .toList();
         Optional<Examined> proof = examined.stream().filter(Examined::isProof).findFirst();
         if (proof.isPresent()) {
@@ -98,7 +98,7 @@ final class Intake {
 
     private void byService(Accusation accusation, Turn turn) {
         List<Examined> examined = accusation.evidence().stream()
-                .map(item -> chamber.examiner().fromService(accusation.accused(), accusation.evidenceClass(), item))
+                .map(item -> arbiters.examiner().fromService(accusation.accused(), accusation.evidenceClass(), item))
                 .toList();
         Optional<Examined> proof = examined.stream().filter(Examined::isProof).findFirst();
         if (proof.isPresent()) {
@@ -129,7 +129,7 @@ final class Intake {
                 .map(known -> known.withComplainant(complainant))
                 .orElseGet(() -> newFile(charge, complainant));
         CaseFile proven = file.provenBy(proof.exhibit(), charge);
-        CaseFile complete = proven.with(chamber.neighbours().facts(proven, turn.context()));
+        CaseFile complete = proven.with(arbiters.neighbours().facts(proven, turn.context()));
         sentencing.pronounce(complete, Judgement.PROOF, List.of(), turn);
         return Reply.DONE;
     }
@@ -153,7 +153,7 @@ final class Intake {
             return Reply.refused(ArbiterStatus.ALREADY_JUDGED);
         }
         ByteString envelope = turn.command().origin().envelope();
-        chamber.state().work.spend(envelope.size() / Chamber.BYTES_PER_STEP);
+        arbiters.state().work.spend(envelope.size() / ArbiterContext.BYTES_PER_STEP);
         Exhibit signed = Exhibit.of("signed report", Finding.PROVES, Optional.empty(), envelope);
         CaseFile file = newFile(charge, Optional.of(slandered)).with(List.of(evidence.exhibit()));
         sentencing.pronounce(file.provenBy(signed, charge), Judgement.PROOF, List.of(), turn);
@@ -191,7 +191,7 @@ final class Intake {
         if (open.isEmpty()) {
             CaseFile file = newFile(charge, Optional.empty()).with(evidence);
             proceedings.begin(file, accusation.patron(), turn).ifPresent(full -> proceedings.notHeard(file, turn));
-        } else if (open.get().stage() == Stage.GATHERING) {
+        } else if (open.get().stage() == CaseStage.GATHERING) {
             CaseFile file = open.get().file().withComplainant(Optional.empty()).with(evidence);
             proceedings.gather(open.get().with(file), turn);
         } else if (open.get().later().size() < CaseFile.ACCUSING_EXHIBITS_MAX) {
@@ -203,7 +203,7 @@ final class Intake {
     }
 
     private static Optional<ArbiterStatus> refusalToJoin(OpenCase open, ClientId complainant) {
-        if (open.stage() != Stage.GATHERING) {
+        if (open.stage() != CaseStage.GATHERING) {
             return Optional.of(ArbiterStatus.CASE_IS_CLOSED_FOR_EVIDENCE);
         }
         // a complainant is a party and must be known as one, or might sit on the panel
@@ -214,7 +214,7 @@ final class Intake {
 
     /** Testimony about one subject is heard once; about conduct at large, it may speak again after a while. */
     private Optional<ArbiterStatus> refusalToOpen(Charge charge, Turn turn) {
-        long reopenMicros = chamber.rules().windows().reopenMicros();
+        long reopenMicros = arbiters.rules().windows().reopenMicros();
         return docket.judged(charge)
                 .filter(judged -> !CloudNeighbours.isConduct(charge.subject())
                         || turn.nowMicros() < Math.addExact(judged.decidedMicros(), reopenMicros))
@@ -224,7 +224,7 @@ final class Intake {
     /** Whether the accused is refused service for this very charge. */
     private boolean isServing(Charge charge) {
         return docket.judged(charge)
-                .filter(judged -> chamber.state().sentences.isRunning(charge.accused(), judged.id()))
+                .filter(judged -> arbiters.state().sentences.isRunning(charge.accused(), judged.id()))
                 .isPresent();
     }
 

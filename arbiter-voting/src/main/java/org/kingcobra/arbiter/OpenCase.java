@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.Digest;
  * @param later what services found after the file was closed: for another case, if this one convicts nobody
  */
 public record OpenCase(
-        CaseFile file, Stage stage, long deadlineMicros, Digest digest, List<ClientId> panel, List<Exhibit> later) {
+        CaseFile file, CaseStage stage, long deadlineMicros, Digest digest, List<ClientId> panel, List<Exhibit> later) {
     public static final long CLOCK_UNKNOWN = 0;
 
     public OpenCase {
@@ -24,7 +24,7 @@ public record OpenCase(
 
     /** A case that gathers evidence. */
     static OpenCase begin(CaseFile file) {
-        return new OpenCase(file, Stage.GATHERING, CLOCK_UNKNOWN, Digest.ZERO, List.of(), List.of());
+        return new OpenCase(file, CaseStage.GATHERING, CLOCK_UNKNOWN, Digest.ZERO, List.of(), List.of());
     }
 
     public CaseId id() {
@@ -36,7 +36,7 @@ public record OpenCase(
     }
 
     boolean isStatisticsInSession() {
-        return isStatistical() && stage != Stage.GATHERING;
+        return isStatistical() && stage != CaseStage.GATHERING;
     }
 
     OpenCase with(CaseFile newFile) {
@@ -47,7 +47,7 @@ public record OpenCase(
         return new OpenCase(file, stage, deadlineMicros, digest, panel, found);
     }
 
-    OpenCase at(Stage newStage, long newDeadlineMicros) {
+    OpenCase at(CaseStage newStage, long newDeadlineMicros) {
         return new OpenCase(file, newStage, newDeadlineMicros, digest, panel, later);
     }
 

@@ -7,13 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.arbiter.tally.Ratio;
+import org.kingcobra.arbiter.tally.Rational;
 import org.kingcobra.arbiter.tally.Tally;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
@@ -23,7 +23,7 @@ import org.kingcobra.bft.state.Leases;
 /** Takes a case from stage to stage: by its deadlines, or as soon as nobody is awaited any more. */
 final class Proceedings {
     /** Before anybody has spoken, guilt and innocence are equally likely. */
-    private static final Ratio EVEN = Ratio.of(1, 2);
+    private static final Rational EVEN = Rational.of(1, 2);
     /**
      * Cases that one call to {@link #onTime} moves on; the others wait for the next. So few that all their files, of some 50 KB at most, can
      * be published with one command.
@@ -34,13 +34,13 @@ final class Proceedings {
     /** What it costs to count one vote, and how surely so many are right. */
     private static final int SEAT_STEPS = 256;
 
-    private final Chamber chamber;
+    private final ArbiterContext arbiters;
     private final ArbiterState state;
     private final Sentencing sentencing;
 
-    Proceedings(Chamber chamber, Sentencing sentencing) {
-        this.chamber = chamber;
-        this.state = chamber.state();
+    Proceedings(ArbiterContext arbiters, Sentencing sentencing) {
+        this.arbiters = arbiters;
+        this.state = arbiters.state();
         this.sentencing = sentencing;
     }
 
@@ -65,18 +65,18 @@ final class Proceedings {
      * and the arbiters have time.
      */
     void gather(OpenCase open, Turn turn) {
-        ArbiterRules.Windows windows = chamber.rules().windows();
+        ArbiterRules.Windows windows = arbiters.rules().windows();
         long now = turn.nowMicros();
         long rests = state.docket
                 .judged(open.file().charge())
                 .map(judged -> Math.addExact(judged.decidedMicros(), windows.reopenMicros()))
                 .orElse(0L);
         if (!open.isStatistical() || now == OpenCase.CLOCK_UNKNOWN) {
-            enter(open, Stage.GATHERING, turn);
+            enter(open, CaseStage.GATHERING, turn);
         } else if (!open.file().speaksForTheAccusation()) {
-            enter(open, Stage.GATHERING, Math.addExact(now, windows.refusalMicros()), turn);
+            enter(open, CaseStage.GATHERING, Math.addExact(now, windows.refusalMicros()), turn);
         } else if (now < rests || !state.docket.hasTimeForStatistics()) {
-            enter(open, Stage.GATHERING, Math.max(rests, Math.addExact(now, windows.gatheringMicros())), turn);
+            enter(open, CaseStage.GATHERING, Math.max(rests, Math.addExact(now, windows.gatheringMicros())), turn);
         } else {
             closeForEvidence(open, turn);
         }
@@ -102,7 +102,7 @@ final class Proceedings {
         if (displaced.isStatistical()) {
             notHeard(displaced.file(), turn);
         } else {
-            chamber.neighbours().notHeard(displaced.file(), turn.context());
+            arbiters.neighbours().notHeard(displaced.file(), turn.context());
             publish(notice(displaced).toBuilder().setStage(NOT_HEARD), turn);
         }
     }
@@ -116,7 +116,7 @@ final class Proceedings {
     /** Moves on the cases whose deadlines have passed. */
     void onTime(Turn turn) {
         for (OpenCase open : state.docket.due(turn.nowMicros(), CASES_PER_CALL_MAX)) {
-            if (open.stage() == Stage.GATHERING && open.deadlineMicros() == OpenCase.CLOCK_UNKNOWN) {
+            if (open.stage() == CaseStage.GATHERING && open.deadlineMicros() == OpenCase.CLOCK_UNKNOWN) {
                 gather(open, turn);
             } else if (open.deadlineMicros() == OpenCase.CLOCK_UNKNOWN) {
                 enter(open, open.stage(), turn);
@@ -145,9 +145,9 @@ final class Proceedings {
     private void advance(OpenCase open, Turn turn) {
         switch (open.stage()) {
             case GATHERING -> endGathering(open, turn);
-            case SEALING_CONTRIBUTIONS -> enter(open, Stage.OPENING_CONTRIBUTIONS, turn);
+            case SEALING_CONTRIBUTIONS -> enter(open, CaseStage.OPENING_CONTRIBUTIONS, turn);
             case OPENING_CONTRIBUTIONS -> drawPanel(open, turn);
-            case SEALING_VOTES -> enter(open, Stage.OPENING_VOTES, turn);
+            case SEALING_VOTES -> enter(open, CaseStage.OPENING_VOTES, turn);
             case OPENING_VOTES -> judge(open, turn);
         }
     }
@@ -164,28 +164,28 @@ final class Proceedings {
 
     private void closeForEvidence(OpenCase open, Turn turn) {
         CaseFile gathered = open.file();
-        CaseFile file = gathered.with(chamber.neighbours().facts(gathered, turn.context()));
+        CaseFile file = gathered.with(arbiters.neighbours().facts(gathered, turn.context()));
         OpenCase closed = open.closedForEvidence(file, Digest.of(ArbiterCodecs.CASE_FILE.encode(file)));
-        boolean rollIsTooSmall = state.roll().size() < chamber.rules().panel().seats()
-                || state.eligible(file).size() < chamber.rules().panel().deciding();
+        boolean rollIsTooSmall = state.roll().size() < arbiters.rules().panel().seats()
+                || state.eligible(file).size() < arbiters.rules().panel().deciding();
         if (rollIsTooSmall) {
             end(closed, Judgement.unproven(Reason.ROLL_IS_TOO_SMALL), List.of(), turn);
         } else {
-            enter(closed, Stage.SEALING_CONTRIBUTIONS, turn);
+            enter(closed, CaseStage.SEALING_CONTRIBUTIONS, turn);
         }
     }
 
     private void drawPanel(OpenCase open, Turn turn) {
         NavigableMap<ClientId, ByteString> contributions = state.contributions.opened(open.id());
         contributions.keySet().removeIf(arbiter -> !state.isEnrolled(arbiter));
-        if (contributions.size() < chamber.rules().panel().deciding()) {
+        if (contributions.size() < arbiters.rules().panel().deciding()) {
             end(open, Judgement.unproven(Reason.TOO_FEW_CONTRIBUTIONS), List.of(), turn);
             return;
         }
         List<ClientId> panel = Lottery.draw(
-                open.digest(), contributions, chamber.rules().panel().seats());
+                open.digest(), contributions, arbiters.rules().panel().seats());
         check(panel.stream().noneMatch(open.file()::isParty), "a party judges %s", open.id());
-        enter(open.judgedBy(panel), Stage.SEALING_VOTES, turn);
+        enter(open.judgedBy(panel), CaseStage.SEALING_VOTES, turn);
     }
 
     private void judge(OpenCase open, Turn turn) {
@@ -193,30 +193,30 @@ final class Proceedings {
         List<Verdict.Seat> seats = open.panel().stream()
                 .map(arbiter -> new Verdict.Seat(arbiter, vote(open.id(), arbiter)))
                 .toList();
-        List<Vote> votes =
+        List<ArbiterVote> votes =
                 seats.stream().map(Verdict.Seat::vote).flatMap(Optional::stream).toList();
         Judgement judgement = Judgement.of(
                 open.file().charge().evidenceClass(),
-                Tally.of(chamber.rules().panel(), votes),
-                chamber.rules().standards(),
+                Tally.of(arbiters.rules().panel(), votes),
+                arbiters.rules().standards(),
                 prior(open.file()),
                 open.file().trailIsComplete());
         end(open, judgement, seats, turn);
     }
 
     /** A vote counts if it was revealed and its arbiter is still one. */
-    private Optional<Vote> vote(CaseId id, ClientId arbiter) {
+    private Optional<ArbiterVote> vote(CaseId id, ClientId arbiter) {
         return state.ballots
                 .opened(id, arbiter)
                 .filter(opened -> state.isEnrolled(arbiter))
-                .map(opened -> Vote.valueOf(opened.toStringUtf8()));
+                .map(opened -> ArbiterVote.valueOf(opened.toStringUtf8()));
     }
 
     /**
      * In testimony the credibility of the best complainant: taking the worst would let a friend of the accused, of ill repute,
      * spoil a case by joining it.
      */
-    private Ratio prior(CaseFile file) {
+    private Rational prior(CaseFile file) {
         if (file.charge().evidenceClass() != EvidenceClass.TESTIMONY) {
             return EVEN;
         }
@@ -242,14 +242,14 @@ final class Proceedings {
         }
     }
 
-    private void enter(OpenCase open, Stage stage, Turn turn) {
+    private void enter(OpenCase open, CaseStage stage, Turn turn) {
         long deadline = turn.nowMicros() == OpenCase.CLOCK_UNKNOWN
                 ? OpenCase.CLOCK_UNKNOWN
-                : Math.addExact(turn.nowMicros(), chamber.rules().windows().after(stage));
+                : Math.addExact(turn.nowMicros(), arbiters.rules().windows().after(stage));
         enter(open, stage, deadline, turn);
     }
 
-    private void enter(OpenCase open, Stage stage, long deadlineMicros, Turn turn) {
+    private void enter(OpenCase open, CaseStage stage, long deadlineMicros, Turn turn) {
         OpenCase entered = open.at(stage, deadlineMicros);
         state.docket.put(entered);
         publish(notice(entered).toBuilder(), turn);

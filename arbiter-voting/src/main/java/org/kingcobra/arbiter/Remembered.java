@@ -3,7 +3,7 @@ package org.kingcobra.arbiter;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;

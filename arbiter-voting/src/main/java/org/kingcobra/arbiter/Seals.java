@@ -1,7 +1,7 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -21,7 +21,7 @@ public final class Seals {
     }
 
     /** Commits to a vote. */
-    public static Digest vote(Digest caseDigest, ClientId arbiter, Vote vote, ByteString salt) {
+    public static Digest vote(Digest caseDigest, ClientId arbiter, ArbiterVote vote, ByteString salt) {
         return bound(VOTE, caseDigest, arbiter)
                 .addSized(ByteString.copyFromUtf8(vote.name()))
                 .addSized(salt)

@@ -3,7 +3,7 @@ package org.kingcobra.arbiter;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.arbiter.Remembered.Span;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;

@@ -6,7 +6,7 @@ import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.arbiter.Sanction.Kind;
 import org.kingcobra.arbiter.tally.Judgement;
 import org.kingcobra.arbiter.tally.Jury;
@@ -17,10 +17,10 @@ import org.kingcobra.bft.model.ClientId;
 
 /** The end of a case: records are kept, sanctions carried out, the verdict stored and published. */
 final class Sentencing {
-    private final Chamber chamber;
+    private final ArbiterContext arbiters;
 
-    Sentencing(Chamber chamber) {
-        this.chamber = chamber;
+    Sentencing(ArbiterContext arbiters) {
+        this.arbiters = arbiters;
     }
 
     /** Ends a case that is not open, or no longer. */
@@ -28,7 +28,7 @@ final class Sentencing {
         check(
                 judgement.outcome() != Outcome.PROVEN
                         || file.charge().evidenceClass() == EvidenceClass.PROOF
-                        || seats.size() >= chamber.rules().panel().deciding(),
+                        || seats.size() >= arbiters.rules().panel().deciding(),
                 "%s is proven without proof and without a panel",
                 file.id());
         rememberComplaints(file, judgement.outcome(), turn);
@@ -36,8 +36,8 @@ final class Sentencing {
         int jury = seats.isEmpty()
                 ? 0
                 : Jury.sensitivity(
-                                chamber.rules().panel(),
-                                chamber.rules().standards().competence())
+                                arbiters.rules().panel(),
+                                arbiters.rules().standards().competence())
                         .inPerMille();
         Verdict verdict = new Verdict(
                 file,
@@ -49,7 +49,7 @@ final class Sentencing {
                 sanctions,
                 turn.nowMicros(),
                 Optional.empty());
-        chamber.state().docket.record(verdict, turn);
+        arbiters.state().docket.record(verdict, turn);
         turn.context().publish(ArbiterService.VERDICTS_TOPIC, ArbiterCodecs.VERDICT.encode(verdict));
     }
 
@@ -79,7 +79,7 @@ final class Sentencing {
         for (ClientId complainant : file.complainants()) {
             Set<Kind> kinds = SanctionTable.againstComplainant(
                     charge.evidenceClass(), outcome, record(complainant).isHabituallyDismissed());
-            long fine = chamber.rules().fines().onSlander();
+            long fine = arbiters.rules().fines().onSlander();
             kinds.forEach(
                     kind -> carryOut(kind, complainant, fine, file.id(), turn).ifPresent(done::add));
         }
@@ -89,18 +89,18 @@ final class Sentencing {
     private Optional<Sanction> carryOut(Kind kind, ClientId target, long fineMax, CaseId id, Turn turn) {
         return switch (kind) {
             case FINE -> {
-                long taken = chamber.neighbours().fine(target, fineMax, turn.command(), turn.context());
+                long taken = arbiters.neighbours().fine(target, fineMax, turn.command(), turn.context());
                 check(taken >= 0 && taken <= fineMax, "a fine of %s exceeds %s", taken, fineMax);
                 yield Optional.of(Sanction.fine(target, taken));
             }
             case REFUSAL -> {
-                chamber.state().sentences.begin(target, id, turn);
+                arbiters.state().sentences.begin(target, id, turn);
                 yield Optional.of(
-                        Sanction.refusal(target, chamber.state().sentences.end(turn.nowMicros())));
+                        Sanction.refusal(target, arbiters.state().sentences.end(turn.nowMicros())));
             }
             case STRIKE_OFF -> {
-                boolean concerned = chamber.state().isEnrolled(target);
-                chamber.state().strikeOff(target);
+                boolean concerned = arbiters.state().isEnrolled(target);
+                arbiters.state().strikeOff(target);
                 yield concerned ? Optional.of(Sanction.of(kind, target)) : Optional.empty();
             }
             case REPORTED_FAULTY -> Optional.of(Sanction.of(kind, target));
@@ -108,7 +108,7 @@ final class Sentencing {
     }
 
     private long fine(Charge charge) {
-        ArbiterRules.Fines fines = chamber.rules().fines();
+        ArbiterRules.Fines fines = arbiters.rules().fines();
         if (charge.offence() == Offence.SLANDER) {
             return fines.onSlander();
         }
@@ -116,10 +116,10 @@ final class Sentencing {
     }
 
     private TrackRecord record(ClientId complainant) {
-        return chamber.state().record(complainant);
+        return arbiters.state().record(complainant);
     }
 
     private void remember(ClientId complainant, TrackRecord record, Turn turn) {
-        chamber.state().remember(complainant, record, turn);
+        arbiters.state().remember(complainant, record, turn);
     }
 }

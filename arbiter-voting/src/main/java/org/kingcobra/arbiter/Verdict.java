@@ -2,9 +2,9 @@ package org.kingcobra.arbiter;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -36,7 +36,7 @@ public record Verdict(
     }
 
     /** One arbiter of the panel; without a vote if they were silent, or off the roll by the end. */
-    public record Seat(ClientId arbiter, Optional<Vote> vote) {}
+    public record Seat(ClientId arbiter, Optional<ArbiterVote> vote) {}
 
     /** Why and when (agreed time) a refusal was ended before its term. */
     public record Lifted(String reason, long atMicros) {}

@@ -2,6 +2,8 @@ package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import org.kingcobra.bft.Ordered.Origin;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.wire.Acknowledge;
@@ -211,5 +213,28 @@ final class Decoder {
 
     private static String queue(String name) {
         return Wire.name("queue", name);
+    }
+
+    /**
+     * The digest of the envelope at hand, made once for all its operations: made for each of thousands, it would be the square of what
+     * was sent. No state: what it remembers is of the bytes alone.
+     */
+    static final class EnvelopeDigests {
+        private ByteString envelope = ByteString.EMPTY;
+        private Digest digest = Digest.of(ByteString.EMPTY);
+
+        Digest digest(Origin origin) {
+            if (!envelope.equals(origin.envelope())) { // the operations of one envelope share the object
+                digest = Digest.of(origin.envelope());
+                envelope = origin.envelope();
+            }
+            return digest;
+        }
+    }
+
+    /** A command that was decoded: all that can be wrong with its bytes is behind it. */
+    @FunctionalInterface
+    interface Step {
+        Reply run(Call call);
     }
 }

@@ -57,4 +57,22 @@ public final class QueueClient {
                         .setQueue(Wire.name("queue", queue))
                         .setNumber(Wire.number("item", itemNumber))));
     }
+
+    /** An item to work on and to acknowledge before that moment of agreed time; from then on it is for others to claim. */
+    public record ClaimedItem(QueueItem item, long leaseUntilMicros) {
+        static ClaimedItem of(Claimed wire) {
+            return new ClaimedItem(QueueItem.of(wire.getItem()), wire.getLeaseUntilMicros());
+        }
+    }
+
+    /**
+     * That an item is in a queue.
+     *
+     * @param freeItems how many the queue still takes; at 0 the next one is refused
+     */
+    public record EnqueuedItem(long number, int freeItems) {
+        static EnqueuedItem of(Enqueued wire) {
+            return new EnqueuedItem(wire.getNumber(), wire.getFreeItems());
+        }
+    }
 }

@@ -10,6 +10,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.request.Removal.Kind;
+import org.kingcobra.request.wire.ClaimState;
 import org.kingcobra.request.wire.Claimed;
 import org.kingcobra.request.wire.Enqueued;
 
@@ -20,16 +21,16 @@ import org.kingcobra.request.wire.Enqueued;
 final class Queues {
     private final ReplicatedMap<String, WorkQueue> queues;
     private final Places<String> places;
-    private final ReplicatedMap<Slot, QueueItem> ready;
-    private final ReplicatedMap<Slot, Lease> leases;
-    private final Agenda<Slot> lapses;
+    private final ReplicatedMap<NamedPosition, QueueItem> ready;
+    private final ReplicatedMap<NamedPosition, Lease> leases;
+    private final Agenda<NamedPosition> lapses;
     private final Quotas claimsOfClients;
 
     Queues(StateSpace state) {
         queues = state.map("queues", Codec.STRING, WorkQueue.CODEC);
-        ready = state.map("ready", Slot.CODEC, QueueItem.CODEC);
-        leases = state.map("leases", Slot.CODEC, Lease.CODEC);
-        lapses = new Agenda<>(state, "lapses", Slot.CODEC);
+        ready = state.map("ready", NamedPosition.CODEC, QueueItem.CODEC);
+        leases = state.map("leases", NamedPosition.CODEC, Lease.CODEC);
+        lapses = new Agenda<>(state, "lapses", NamedPosition.CODEC);
         places = new Places<>(
                 state,
                 "queues",
@@ -72,8 +73,10 @@ final class Queues {
         return new Removal(Kind.QUEUE, name, creator);
     }
 
-    private static NavigableSet<Slot> slots(ReplicatedMap<Slot, ?> items, String name) {
-        return items.view().navigableKeySet().subSet(new Slot(name, 1), true, new Slot(name, Long.MAX_VALUE), true);
+    private static NavigableSet<NamedPosition> slots(ReplicatedMap<NamedPosition, ?> items, String name) {
+        return items.view()
+                .navigableKeySet()
+                .subSet(new NamedPosition(name, 1), true, new NamedPosition(name, Long.MAX_VALUE), true);
     }
 
     Reply enqueue(Call call, String name, ByteString body) {
@@ -87,7 +90,7 @@ final class Queues {
         }
         long number = queue.nextNumber();
         WorkQueue longer = queue.oneMore(body);
-        ready.put(new Slot(name, number), new QueueItem(number, call.client(), 0, body));
+        ready.put(new NamedPosition(name, number), new QueueItem(number, call.client(), 0, body));
         queues.put(name, longer);
         places.use(call, name);
         return Reply.done(Enqueued.newBuilder()
@@ -104,14 +107,14 @@ final class Queues {
         if (!queues.contains(name)) {
             return Reply.refused(MarketStatus.QUEUE_UNKNOWN);
         }
-        Optional<Slot> first = firstReady(name);
+        Optional<NamedPosition> first = firstReady(name);
         if (first.isEmpty()) {
             return Reply.refused(MarketStatus.QUEUE_EMPTY);
         }
         if (!claimsOfClients.hasRoom(call.client(), 1)) {
             return Reply.refused(MarketStatus.QUOTA_EXHAUSTED);
         }
-        Slot slot = first.get();
+        NamedPosition slot = first.get();
         QueueItem item = ready.get(slot).orElseThrow().deliveredOnceMore();
         Lease lease = new Lease(item, call.client(), Math.addExact(call.nowMicros(), leaseMicros));
         ready.remove(slot);
@@ -126,7 +129,7 @@ final class Queues {
                 .toByteString());
     }
 
-    private Optional<Slot> firstReady(String name) {
+    private Optional<NamedPosition> firstReady(String name) {
         return slots(ready, name).stream().findFirst();
     }
 
@@ -135,7 +138,7 @@ final class Queues {
         if (queue.isEmpty()) {
             return Reply.refused(MarketStatus.QUEUE_UNKNOWN);
         }
-        Slot slot = new Slot(name, number);
+        NamedPosition slot = new NamedPosition(name, number);
         Optional<Lease> lease = leases.get(slot);
         if (lease.isEmpty()) {
             return Reply.refused(MarketStatus.ITEM_NOT_CLAIMED);
@@ -154,7 +157,7 @@ final class Queues {
     /** Makes ready again what was claimed and not acknowledged in time, a bounded number at a time. */
     void returnLapsed(long nowMicros) {
         for (int i = 0; i < MarketLimits.DUE_PER_ADVANCE; i++) {
-            Optional<Slot> lapsed = lapses.soonestBy(nowMicros);
+            Optional<NamedPosition> lapsed = lapses.soonestBy(nowMicros);
             if (lapsed.isEmpty()) {
                 return;
             }
@@ -168,9 +171,22 @@ final class Queues {
         places.lapse(call);
     }
 
-    private void end(Slot slot, Lease lease) {
+    private void end(NamedPosition slot, Lease lease) {
         leases.remove(slot);
         lapses.remove(lease.untilMicros(), slot);
         claimsOfClients.giveBack(lease.claimant(), 1);
+    }
+
+    /** An item in somebody's hands until she acknowledges it or a moment of agreed time comes. */
+    record Lease(QueueItem item, ClientId claimant, long untilMicros) {
+        static final Codec<Lease> CODEC = Codec.message(
+                ClaimState.parser(),
+                lease -> ClaimState.newBuilder()
+                        .setItem(lease.item.toWire())
+                        .setClaimant(lease.claimant.key())
+                        .setLeaseUntilMicros(lease.untilMicros)
+                        .build(),
+                state -> new Lease(
+                        QueueItem.of(state.getItem()), new ClientId(state.getClaimant()), state.getLeaseUntilMicros()));
     }
 }

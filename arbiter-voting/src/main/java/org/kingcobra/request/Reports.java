@@ -1,5 +1,7 @@
 package org.kingcobra.request;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
@@ -8,6 +10,7 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.request.wire.Number;
+import org.kingcobra.request.wire.WindowState;
 
 /** Problem reports (M-REQ-08): checked for form, counted, and passed on to the service that judges. */
 final class Reports {
@@ -101,5 +104,40 @@ final class Reports {
     private static boolean isBetween(ServiceRequest request, ClientId one, ClientId other) {
         return (one.equals(request.buyer()) && other.equals(request.provider()))
                 || (one.equals(request.provider()) && other.equals(request.buyer()));
+    }
+
+    /** How many problems one complainant reported since the window began. */
+    record ReportWindow(long startMicros, int count) {
+        static final Codec<ReportWindow> CODEC = Codec.message(
+                WindowState.parser(),
+                window -> WindowState.newBuilder()
+                        .setStartMicros(window.startMicros)
+                        .setCount(window.count)
+                        .build(),
+                state -> new ReportWindow(state.getStartMicros(), state.getCount()));
+
+        ReportWindow {
+            checkArgument(startMicros >= 0 && count >= 0, "expected a window of at least 0");
+        }
+
+        static ReportWindow from(long nowMicros) {
+            return new ReportWindow(nowMicros, 0);
+        }
+
+        ReportWindow at(long nowMicros) {
+            return nowMicros >= endMicros() ? from(nowMicros) : this;
+        }
+
+        long endMicros() {
+            return Math.addExact(startMicros, MarketLimits.REPORT_WINDOW_MICROS);
+        }
+
+        boolean hasRoom() {
+            return count < MarketLimits.REPORTS_PER_WINDOW;
+        }
+
+        ReportWindow oneMore() {
+            return new ReportWindow(startMicros, count + 1);
+        }
     }
 }

@@ -1,11 +1,15 @@
 package org.kingcobra.request;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.request.wire.MessageStamp;
 
 /**
  * All requests that are remembered. The open ones are on the agenda of deadlines, the closed ones on that of forgetting. Where there is no
@@ -42,7 +46,7 @@ final class RequestBook {
     }
 
     /** The highest id that is forgotten where this one belongs. */
-    Floor floor(RequestId id) {
+    MessageFloor floor(RequestId id) {
         return floors.of(id);
     }
 
@@ -135,5 +139,60 @@ final class RequestBook {
         closed.remove(request.settlement().atMicros(), id);
         leastWorth.remove(worth(request), id);
         floors.raise(id);
+    }
+
+    /** The highest message id that was forgotten: no id at or below it is new any more. */
+    record MessageFloor(long bootEpochMillis, long counter) {
+        static final MessageFloor NONE = new MessageFloor(0, 0);
+
+        static final Codec<MessageFloor> CODEC = Codec.message(
+                MessageStamp.parser(),
+                floor -> MessageStamp.newBuilder()
+                        .setBootEpochMillis(floor.bootEpochMillis)
+                        .setCounter(floor.counter)
+                        .build(),
+                state -> new MessageFloor(state.getBootEpochMillis(), state.getCounter()));
+
+        MessageFloor {
+            checkArgument(bootEpochMillis >= 0 && counter >= 0, "expected a floor of at least 0");
+        }
+
+        boolean covers(MessageId id) {
+            return id.bootEpochMillis() < bootEpochMillis
+                    || (id.bootEpochMillis() == bootEpochMillis && id.counter() <= counter);
+        }
+
+        MessageFloor raisedTo(MessageId id) {
+            return covers(id) ? this : new MessageFloor(id.bootEpochMillis(), id.counter());
+        }
+    }
+
+    /**
+     * Under which message ids no request is new any more: an id acts once, for ever, in bounded state. A forgotten request raises the floor that
+     * its buyer's node shares with all others that hash to it. So a node may find its ids below the floor although it has not used them: it
+     * begins a new boot, which the floor does not cover ({@link MessageIds}).
+     */
+    static final class Floors {
+        private final ReplicatedMap<Long, MessageFloor> floors;
+
+        Floors(StateSpace state) {
+            floors = state.map("floors", Codec.LONG, MessageFloor.CODEC);
+        }
+
+        MessageFloor of(RequestId id) {
+            return floors.getOrDefault(place(id), MessageFloor.NONE);
+        }
+
+        void raise(RequestId id) {
+            floors.put(place(id), of(id).raisedTo(id.message()));
+        }
+
+        private static long place(RequestId id) {
+            Digest node = Digest.hasher()
+                    .add(id.buyer().key())
+                    .add(id.message().node())
+                    .digest();
+            return Math.floorMod(node.bytes().asReadOnlyByteBuffer().getLong(), (long) MarketLimits.FLOORS);
+        }
     }
 }

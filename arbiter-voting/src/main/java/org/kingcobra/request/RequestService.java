@@ -14,6 +14,7 @@ import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.EscrowRefunded;
 import org.kingcobra.mac.EscrowReleased;
+import org.kingcobra.request.Decoder.Step;
 
 /**
  * The market as a replicated service, mounted above the ledger. It decodes a command and runs it in the part of the market that
@@ -142,4 +143,10 @@ public final class RequestService implements Service {
     public Optional<RequestType> type(TypeId type) {
         return market.registry().type(type);
     }
+
+    /** Nobody replied in time: the buyer has her money back. A silent provider and lost messages look the same. */
+    public record RequestExpired(RequestId request, ClientId provider, long priceRefunded) implements DomainEvent {}
+
+    /** The reply was accepted and paid, in the same command. */
+    public record RequestReplied(RequestId request, ClientId provider, long priceCharged) implements DomainEvent {}
 }

@@ -8,6 +8,8 @@ import java.util.Optional;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.request.RequestService.RequestExpired;
+import org.kingcobra.request.RequestService.RequestReplied;
 
 /**
  * Service requests from publication to their one end (M-REQ-07). Money follows goods within the same command: open is held,

@@ -1,6 +1,7 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
@@ -74,5 +75,21 @@ public final class TopicClient {
                 Pushes.topic(Wire.name("topic", topic)),
                 payload -> TopicMessage.of(Message.parseFrom(payload)),
                 listener);
+    }
+
+    /**
+     * Part of a topic.
+     *
+     * @param nextNumber of the message that is published next: where the topic ends
+     */
+    public record MessagePage(List<TopicMessage> messages, long nextNumber) {
+        public MessagePage {
+            messages = List.copyOf(messages);
+        }
+
+        static MessagePage of(MessageList wire) {
+            return new MessagePage(
+                    wire.getMessagesList().stream().map(TopicMessage::of).toList(), wire.getNextNumber());
+        }
     }
 }

@@ -22,14 +22,14 @@ final class Topics {
 
     private final ReplicatedMap<String, Topic> topics;
     private final Places<String> placesOfTopics;
-    private final ReplicatedMap<Slot, TopicMessage> messages;
+    private final ReplicatedMap<NamedPosition, TopicMessage> messages;
     private final Places<Subscription> subscriptions;
     private final WorkMeter work;
 
     Topics(StateSpace state) {
         work = state.work();
         topics = state.map("topics", Codec.STRING, Topic.CODEC);
-        messages = state.map("messages", Slot.CODEC, TopicMessage.CODEC);
+        messages = state.map("messages", NamedPosition.CODEC, TopicMessage.CODEC);
         placesOfTopics = new Places<>(
                 state,
                 "topics",
@@ -70,7 +70,7 @@ final class Topics {
     private Removal removeTopic(String name) {
         Topic topic = topics.get(name).orElseThrow();
         for (long number = topic.firstNumber(); number < topic.nextNumber(); number++) {
-            messages.remove(new Slot(name, number));
+            messages.remove(new NamedPosition(name, number));
         }
         topics.remove(name);
         return new Removal(Kind.TOPIC, name, topic.creator());
@@ -83,7 +83,7 @@ final class Topics {
         }
         long number = found.get().nextNumber();
         TopicMessage message = new TopicMessage(number, call.command().operation(), body);
-        messages.put(new Slot(name, number), message);
+        messages.put(new NamedPosition(name, number), message);
         topics.put(name, trimmed(name, found.get().published(occupied(message))));
         placesOfTopics.use(call, name);
         call.context().publish(Pushes.topic(name), message.toWire().toByteString());
@@ -94,7 +94,7 @@ final class Topics {
     private Topic trimmed(String name, Topic topic) {
         Topic left = topic;
         while (left.retainsTooMuch()) {
-            Slot first = new Slot(name, left.firstNumber());
+            NamedPosition first = new NamedPosition(name, left.firstNumber());
             TopicMessage dropped = messages.get(first).orElseThrow();
             messages.remove(first);
             left = left.droppedFirst(occupied(dropped));
@@ -155,7 +155,8 @@ final class Topics {
         long count = Math.max(0, Math.min(topic.nextNumber() - fromNumber, most));
         work.spend(MESSAGE_STEPS * count);
         for (long number = fromNumber; number < fromNumber + count; number++) {
-            list.addMessages(messages.get(new Slot(name, number)).orElseThrow().toWire());
+            list.addMessages(
+                    messages.get(new NamedPosition(name, number)).orElseThrow().toWire());
         }
         return Reply.done(list.build().toByteString());
     }

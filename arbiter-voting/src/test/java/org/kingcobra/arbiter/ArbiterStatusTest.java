@@ -39,7 +39,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.ArbiterProgram.Strategy;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.bft.EvidenceClass;
@@ -79,15 +79,16 @@ class ArbiterStatusTest {
             state.enrol(ServiceHarness.identity("crowd " + i).id(), 1);
         }
         assertEquals(ArbiterState.ROLL_MAX, state.roll().size());
-        Chamber chamber = new Chamber(rules, state, new Examiner(List.of(), space.work()), village.script);
-        Reply reply = new Clerk(chamber).enrol(ALICE.id().key(), Turns.of(AUTHORITY.id()));
+        ArbiterContext chamber =
+                new ArbiterContext(rules, state, new Examiner(List.of(), space.work()), village.script);
+        Reply reply = new ArbiterRoll(chamber).enrol(ALICE.id().key(), Turns.of(AUTHORITY.id()));
         assertTrue(reply.is(ROLL_IS_FULL));
     }
 
     @Test
     void aStrangerCannotBeStruckOffNorActAsAnArbiter() {
         refused(NOT_ENROLLED, AUTHORITY, ArbiterCommands.strikeOff(ALICE.id()));
-        CaseId id = caseAt(Stage.SEALING_CONTRIBUTIONS);
+        CaseId id = caseAt(CaseStage.SEALING_CONTRIBUTIONS);
         refused(NOT_ENROLLED, CAROL, ArbiterCommands.sealContribution(id, Digest.ZERO));
     }
 
@@ -96,7 +97,7 @@ class ArbiterStatusTest {
         refused(CASE_UNKNOWN, arbiter, ArbiterCommands.sealContribution(NO_CASE, Digest.ZERO));
         refused(CASE_UNKNOWN, arbiter, ArbiterCommands.openContribution(NO_CASE, SECRET));
         refused(CASE_UNKNOWN, arbiter, ArbiterCommands.sealVote(NO_CASE, Digest.ZERO));
-        refused(CASE_UNKNOWN, arbiter, ArbiterCommands.openVote(NO_CASE, Vote.GUILTY, SECRET));
+        refused(CASE_UNKNOWN, arbiter, ArbiterCommands.openVote(NO_CASE, ArbiterVote.GUILTY, SECRET));
         refused(CASE_UNKNOWN, ALICE, ArbiterCommands.readCase(NO_CASE));
         refused(CASE_UNKNOWN, ALICE, CaseTest.submit(NO_CASE, CaseTest.statement("nobody hears this")));
     }
@@ -116,7 +117,7 @@ class ArbiterStatusTest {
 
     @Test
     void anArbiterWhomTheLotDidNotFallOnDoesNotVote() {
-        CaseId id = caseAt(Stage.SEALING_VOTES);
+        CaseId id = caseAt(CaseStage.SEALING_VOTES);
         Identity spare = village.arbiters.stream()
                 .filter(one -> !village.onlyCase().panel().contains(one.id()))
                 .findFirst()
@@ -129,12 +130,12 @@ class ArbiterStatusTest {
         village.report(ALICE, BOB, LATE_BREAD);
         CaseId id = village.onlyCase().id();
         refused(CASE_IS_AT_ANOTHER_STAGE, arbiter, ArbiterCommands.sealContribution(id, Digest.ZERO));
-        refused(CASE_IS_AT_ANOTHER_STAGE, arbiter, ArbiterCommands.openVote(id, Vote.GUILTY, SECRET));
+        refused(CASE_IS_AT_ANOTHER_STAGE, arbiter, ArbiterCommands.openVote(id, ArbiterVote.GUILTY, SECRET));
     }
 
     @Test
     void aCommitmentCannotBeReplaced() {
-        CaseId id = caseAt(Stage.SEALING_CONTRIBUTIONS);
+        CaseId id = caseAt(CaseStage.SEALING_CONTRIBUTIONS);
         assertTrue(village.command(arbiter, ArbiterCommands.sealContribution(id, Digest.ZERO))
                 .isDone());
         refused(ALREADY_SEALED, arbiter, ArbiterCommands.sealContribution(id, Digest.of(SECRET)));
@@ -142,14 +143,14 @@ class ArbiterStatusTest {
 
     @Test
     void whoCommittedToNothingRevealsNothing() {
-        CaseId id = caseAt(Stage.SEALING_CONTRIBUTIONS);
+        CaseId id = caseAt(CaseStage.SEALING_CONTRIBUTIONS);
         village.advance(WINDOWS.lotteryMicros());
         refused(NOTHING_SEALED, arbiter, ArbiterCommands.openContribution(id, SECRET));
     }
 
     @Test
     void aContributionIsRevealedOnce() {
-        CaseId id = caseAt(Stage.OPENING_CONTRIBUTIONS);
+        CaseId id = caseAt(CaseStage.OPENING_CONTRIBUTIONS);
         ByteString reveal = next(arbiter);
         assertTrue(village.command(arbiter, reveal).isDone());
         refused(ALREADY_OPENED, arbiter, reveal);
@@ -158,7 +159,7 @@ class ArbiterStatusTest {
 
     @Test
     void whatWasNotCommittedToCannotBeRevealed() {
-        CaseId id = caseAt(Stage.OPENING_CONTRIBUTIONS);
+        CaseId id = caseAt(CaseStage.OPENING_CONTRIBUTIONS);
         refused(SEAL_DOES_NOT_MATCH, arbiter, ArbiterCommands.openContribution(id, SECRET));
     }
 
@@ -183,7 +184,7 @@ class ArbiterStatusTest {
 
     @Test
     void aClosedFileTakesNoMoreEvidence() {
-        CaseId id = caseAt(Stage.SEALING_CONTRIBUTIONS);
+        CaseId id = caseAt(CaseStage.SEALING_CONTRIBUTIONS);
         refused(CASE_IS_CLOSED_FOR_EVIDENCE, ALICE, CaseTest.submit(id, CaseTest.statement("one more thing")));
         assertTrue(village.report(CAROL, BOB, LATE_BREAD).is(CASE_IS_CLOSED_FOR_EVIDENCE));
     }
@@ -325,7 +326,7 @@ class ArbiterStatusTest {
         refused(NOT_THE_AUTHORITY, ALICE, ArbiterCommands.enrol(arbiter.id()));
         refused(NOT_THE_AUTHORITY, ALICE, ArbiterCommands.strikeOff(CAROL.id()));
         refused(CASE_UNKNOWN, ALICE, ArbiterCommands.sealVote(NO_CASE, Digest.ZERO));
-        CaseId id = caseAt(Stage.OPENING_CONTRIBUTIONS);
+        CaseId id = caseAt(CaseStage.OPENING_CONTRIBUTIONS);
         refused(NOT_ENROLLED, ALICE, ArbiterCommands.sealContribution(id, Digest.ZERO));
         refused(CASE_IS_AT_ANOTHER_STAGE, arbiter, ArbiterCommands.sealContribution(id, Digest.ZERO));
         refused(NOT_A_PARTY, CAROL, CaseTest.submit(id, CaseTest.statement("too late, and none of her business")));
@@ -337,7 +338,8 @@ class ArbiterStatusTest {
         assertTrue(
                 village.command(AUTHORITY, ByteString.copyFromUtf8("\n\u0005")).is(HostStatus.MALFORMED_COMMAND));
         assertTrue(village.command(AUTHORITY, ByteString.EMPTY).is(HostStatus.MALFORMED_COMMAND));
-        Reply shortSalt = village.command(arbiter, ArbiterCommands.openVote(NO_CASE, Vote.GUILTY, ByteString.EMPTY));
+        Reply shortSalt =
+                village.command(arbiter, ArbiterCommands.openVote(NO_CASE, ArbiterVote.GUILTY, ByteString.EMPTY));
         assertEquals("expected a salt of 32 bytes, got 0", shortSalt.text());
     }
 
@@ -351,11 +353,11 @@ class ArbiterStatusTest {
     }
 
     /** A case of testimony, brought to a stage by honest arbiters. */
-    private CaseId caseAt(Stage stage) {
+    private CaseId caseAt(CaseStage stage) {
         village.report(ALICE, BOB, LATE_BREAD);
         village.advance(WINDOWS.gatheringMicros());
         while (village.onlyCase().stage() != stage) {
-            Stage before = village.onlyCase().stage();
+            CaseStage before = village.onlyCase().stage();
             for (Identity one : village.arbiters) {
                 if (village.onlyCase().stage() == before) {
                     Optional<ByteString> payload =

@@ -22,7 +22,7 @@ final class CopyingArbiter {
         CaseId id = village.onlyCase().id();
         village.advance(Village.WINDOWS.gatheringMicros());
         while (village.service().openCase(id).isPresent()) {
-            Stage stage = village.onlyCase().stage();
+            CaseStage stage = village.onlyCase().stage();
             for (Identity arbiter : village.arbiters.subList(1, village.arbiters.size())) {
                 village.service()
                         .openCase(id)
@@ -41,10 +41,10 @@ final class CopyingArbiter {
         return village.verdict(id);
     }
 
-    private void sendTwice(Identity arbiter, ByteString payload, Stage stage) {
+    private void sendTwice(Identity arbiter, ByteString payload, CaseStage stage) {
         Optional<CaseId> before =
                 village.service().openCases().stream().map(OpenCase::id).findFirst();
-        boolean seals = stage == Stage.SEALING_CONTRIBUTIONS || stage == Stage.SEALING_VOTES;
+        boolean seals = stage == CaseStage.SEALING_CONTRIBUTIONS || stage == CaseStage.SEALING_VOTES;
         if (seals) {
             village.command(copier, payload);
         }

@@ -19,8 +19,8 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.arbiter.ArbiterProgram.Strategy;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.arbiter.tally.Vote;
 
 /** FAULTS: corrupt arbiters, colluding, at most g of 3g+1; slandering complainants. */
 class CorruptArbitersProperties {
@@ -130,7 +130,7 @@ class CorruptArbitersProperties {
         };
     }
 
-    private static Vote flipped(CaseFile file) {
-        return Strategy.HONEST.vote(file) == Vote.GUILTY ? Vote.INNOCENT : Vote.GUILTY;
+    private static ArbiterVote flipped(CaseFile file) {
+        return Strategy.HONEST.vote(file) == ArbiterVote.GUILTY ? ArbiterVote.INNOCENT : ArbiterVote.GUILTY;
     }
 }

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -27,7 +27,7 @@ class GoldenCommandsTest {
             .put("enrol", ArbiterCommands.enrol(ARBITER))
             .put("lift-sentence", ArbiterCommands.liftSentence(ARBITER, CASE, "good conduct"))
             .put("open-contribution", ArbiterCommands.openContribution(CASE, SECRET))
-            .put("open-vote", ArbiterCommands.openVote(CASE, Vote.INSUFFICIENT, SECRET))
+            .put("open-vote", ArbiterCommands.openVote(CASE, ArbiterVote.INSUFFICIENT, SECRET))
             .put("read-case", ArbiterCommands.readCase(CASE))
             .put("read-docket", ArbiterCommands.readDocket(CASE))
             .put("read-sentences", ArbiterCommands.readSentences(ARBITER))
@@ -35,7 +35,9 @@ class GoldenCommandsTest {
             .put(
                     "seal-contribution",
                     ArbiterCommands.sealContribution(CASE, Seals.contribution(Digest.ZERO, ARBITER, SECRET)))
-            .put("seal-vote", ArbiterCommands.sealVote(CASE, Seals.vote(Digest.ZERO, ARBITER, Vote.GUILTY, SECRET)))
+            .put(
+                    "seal-vote",
+                    ArbiterCommands.sealVote(CASE, Seals.vote(Digest.ZERO, ARBITER, ArbiterVote.GUILTY, SECRET)))
             .put("strike-off", ArbiterCommands.strikeOff(ARBITER))
             .put("submit-exhibit", ArbiterCommands.submitExhibit(CASE, Exhibit.STATEMENT, SECRET))
             .build();

@@ -32,9 +32,9 @@ class TimeAndStateTest {
         village.report(ALICE, BOB, LATE_BREAD);
         assertEquals(START_MICROS + 1_000, village.onlyCase().deadlineMicros());
         village.advance(999);
-        assertEquals(Stage.GATHERING, village.onlyCase().stage());
+        assertEquals(CaseStage.GATHERING, village.onlyCase().stage());
         village.advance(1);
-        assertEquals(Stage.SEALING_CONTRIBUTIONS, village.onlyCase().stage());
+        assertEquals(CaseStage.SEALING_CONTRIBUTIONS, village.onlyCase().stage());
         assertEquals(START_MICROS + 1_100, village.onlyCase().deadlineMicros());
     }
 
@@ -42,7 +42,7 @@ class TimeAndStateTest {
     void aLeapOfTheClockLeavesEveryStageItsTime() {
         village.report(ALICE, BOB, LATE_BREAD);
         village.advance(1_000_000);
-        assertEquals(Stage.SEALING_CONTRIBUTIONS, village.onlyCase().stage());
+        assertEquals(CaseStage.SEALING_CONTRIBUTIONS, village.onlyCase().stage());
         assertEquals(START_MICROS + 1_000_100, village.onlyCase().deadlineMicros());
     }
 
@@ -65,7 +65,7 @@ class TimeAndStateTest {
         ArbiterService service = young.service(ArbiterService.class);
         assertEquals(OpenCase.CLOCK_UNKNOWN, service.openCases().get(0).deadlineMicros());
         young.advanceTo(START_MICROS);
-        assertEquals(Stage.GATHERING, service.openCases().get(0).stage());
+        assertEquals(CaseStage.GATHERING, service.openCases().get(0).stage());
         assertEquals(START_MICROS + 1_000, service.openCases().get(0).deadlineMicros());
     }
 
@@ -114,10 +114,10 @@ class TimeAndStateTest {
         village.report(ALICE, village.arbiters.get(3), LATE_BREAD);
         village.advance(WINDOWS.gatheringMicros());
         for (Identity arbiter : village.arbiters.subList(0, 3)) {
-            assertEquals(Stage.SEALING_CONTRIBUTIONS, village.onlyCase().stage());
+            assertEquals(CaseStage.SEALING_CONTRIBUTIONS, village.onlyCase().stage());
             step(arbiter, Strategy.HONEST);
         }
-        assertEquals(Stage.OPENING_CONTRIBUTIONS, village.onlyCase().stage());
+        assertEquals(CaseStage.OPENING_CONTRIBUTIONS, village.onlyCase().stage());
     }
 
     @Test
@@ -137,7 +137,7 @@ class TimeAndStateTest {
         village.report(ALICE, BOB, LATE_BREAD);
         CaseId id = village.onlyCase().id();
         village.advance(WINDOWS.gatheringMicros());
-        while (village.onlyCase().stage() != Stage.OPENING_VOTES) {
+        while (village.onlyCase().stage() != CaseStage.OPENING_VOTES) {
             everybody(Strategy.HONEST);
         }
         for (Identity arbiter : village.arbiters.subList(0, 3)) {
@@ -161,7 +161,7 @@ class TimeAndStateTest {
         village.report(ALICE, BOB, LATE_BREAD);
         CaseId id = village.onlyCase().id();
         village.advance(WINDOWS.gatheringMicros());
-        while (village.onlyCase().stage() != Stage.OPENING_VOTES) {
+        while (village.onlyCase().stage() != CaseStage.OPENING_VOTES) {
             everybody(Strategy.HONEST);
         }
         Identity eager = village.arbiters.get(0);
@@ -218,7 +218,7 @@ class TimeAndStateTest {
                 village.judge(Strategy.ALWAYS_INNOCENT, Strategy.ALWAYS_INNOCENT, Strategy.ALWAYS_INNOCENT)
                         .outcome());
         alarms(4, 6);
-        assertEquals(Stage.GATHERING, village.onlyCase().stage());
+        assertEquals(CaseStage.GATHERING, village.onlyCase().stage());
         village.advance(WINDOWS.reopenMicros());
         assertEquals(Outcome.PROVEN, village.judge().outcome());
     }
@@ -260,10 +260,10 @@ class TimeAndStateTest {
         }
         assertEquals(List.of(), young.service().openCases());
         young.alarm(Village.person("sensor 0"), LATE_BREAD, EvidenceClass.STATISTICAL, test);
-        assertEquals(Stage.GATHERING, young.onlyCase().stage());
+        assertEquals(CaseStage.GATHERING, young.onlyCase().stage());
         village.arbiters.forEach(young::enrol);
         young.advance(WINDOWS.reopenMicros());
-        assertEquals(Stage.SEALING_CONTRIBUTIONS, young.onlyCase().stage());
+        assertEquals(CaseStage.SEALING_CONTRIBUTIONS, young.onlyCase().stage());
     }
 
     private void alarms(int first, int last) {
@@ -296,7 +296,7 @@ class TimeAndStateTest {
     }
 
     private void everybody(Strategy strategy) {
-        Stage stage = village.onlyCase().stage();
+        CaseStage stage = village.onlyCase().stage();
         for (Identity arbiter : village.arbiters) {
             boolean still = village.service().openCases().stream().anyMatch(open -> open.stage() == stage);
             if (still) {

@@ -1,7 +1,7 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.OperationId;

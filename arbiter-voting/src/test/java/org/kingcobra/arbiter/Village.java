@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.arbiter.ArbiterRules.Windows;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
@@ -123,13 +123,13 @@ final class Village {
     /** Closes the only open case for evidence and lets every arbiter follow her strategy to the verdict. */
     Verdict judge(ArbiterProgram.Strategy... strategies) {
         CaseId id = onlyCase().id();
-        if (onlyCase().stage() == Stage.GATHERING) {
+        if (onlyCase().stage() == CaseStage.GATHERING) {
             advance(WINDOWS.gatheringMicros());
         }
         for (int round = 0;
-                round < Stage.values().length && service().openCase(id).isPresent();
+                round < CaseStage.values().length && service().openCase(id).isPresent();
                 round++) {
-            Stage stage = service().openCase(id).orElseThrow().stage();
+            CaseStage stage = service().openCase(id).orElseThrow().stage();
             for (int i = 0; i < arbiters.size(); i++) {
                 ArbiterProgram.Strategy strategy =
                         i < strategies.length ? strategies[i] : ArbiterProgram.Strategy.HONEST;
@@ -152,7 +152,7 @@ final class Village {
     }
 
     /** Takes no part. */
-    static final ArbiterProgram.Strategy SILENT = file -> Vote.INSUFFICIENT;
+    static final ArbiterProgram.Strategy SILENT = file -> ArbiterVote.INSUFFICIENT;
 
     static ArbiterProgram program(Identity arbiter, ArbiterProgram.Strategy strategy) {
         return new ArbiterProgram(arbiter.id(), Digest.of(arbiter.id().key()).bytes(), strategy);

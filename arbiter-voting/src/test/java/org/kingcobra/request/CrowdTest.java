@@ -21,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.request.RequestService.RequestExpired;
 
 /** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */
 class CrowdTest {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.request.LegacyMessage.LegacyId;
 
 class LegacyImportTest {
     private static final String QUEUE_FILE = "shared/data/queue/REQUEST_REPLY.queue.17April2017";

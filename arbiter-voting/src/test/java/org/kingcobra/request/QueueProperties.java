@@ -20,6 +20,8 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.request.QueueClient.ClaimedItem;
+import org.kingcobra.request.QueueClient.EnqueuedItem;
 
 /** The replicated queue against an {@link ArrayDeque} that knows leases. */
 class QueueProperties {

@@ -29,6 +29,8 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Spend;
+import org.kingcobra.request.RequestService.RequestExpired;
+import org.kingcobra.request.RequestService.RequestReplied;
 
 class RequestLifeTest {
     private final MarketBench bench = MarketBench.withSally();

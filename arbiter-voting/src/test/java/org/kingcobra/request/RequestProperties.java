@@ -30,6 +30,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.request.RequestService.RequestExpired;
+import org.kingcobra.request.RequestService.RequestReplied;
 
 /** Random lives of requests: money and goods change hands together or not at all. */
 class RequestProperties {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.request.TopicClient.MessagePage;
 
 class TopicTest {
     private final MarketBench bench = MarketBench.empty();

@@ -98,7 +98,7 @@ final class ServiceBugs {
                         "reading-beyond-the-others-is-broken",
                         "a reading that reaches beyond what the others agree on passes for one that meets none of them",
                         new Edit(
-                                "org.kingcobra.fusion.service.Observing",
+                                "org.kingcobra.fusion.service.SensorStatistics",
                                 "boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());",
                                 "boolean isBroken = !others.contains(reading);")));
     }
@@ -145,12 +145,12 @@ final class ServiceBugs {
                         new Edit(
                                 "org.kingcobra.arbiter.Proceedings",
                                 "case OPENING_VOTES -> judge(open, turn);",
-                                "case OPENING_VOTES -> enter(open, Stage.OPENING_VOTES, turn);")),
+                                "case OPENING_VOTES -> enter(open, CaseStage.OPENING_VOTES, turn);")),
                 bug(
                         "readings-of-another-epoch",
                         "a reading counts whatever the rules under which it was signed",
                         new Edit(
-                                "org.kingcobra.fusion.service.Submitting",
+                                "org.kingcobra.fusion.service.Readings",
                                 "if (!submission.getRules().equals(channel.digest().bytes())) {",
                                 "if (submission.getRules().isEmpty()) {")),
                 bug(

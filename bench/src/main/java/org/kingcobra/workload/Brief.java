@@ -6,9 +6,9 @@ import java.util.List;
 import org.kingcobra.arbiter.ArbiterCommands;
 import org.kingcobra.arbiter.ArbiterStatus;
 import org.kingcobra.arbiter.CaseId;
+import org.kingcobra.arbiter.CaseStage;
 import org.kingcobra.arbiter.Seals;
-import org.kingcobra.arbiter.Stage;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.OpenCaseMessage;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
@@ -21,12 +21,12 @@ final class Brief {
 
     private final ClientId self;
     private final CaseId id;
-    private final Vote vote;
-    private final EnumSet<Stage> left = EnumSet.complementOf(EnumSet.of(Stage.GATHERING));
-    private Stage stage = Stage.GATHERING;
+    private final ArbiterVote vote;
+    private final EnumSet<CaseStage> left = EnumSet.complementOf(EnumSet.of(CaseStage.GATHERING));
+    private CaseStage stage = CaseStage.GATHERING;
     private Digest file = Digest.ZERO;
 
-    Brief(ClientId self, CaseId id, Vote vote) {
+    Brief(ClientId self, CaseId id, ArbiterVote vote) {
         this.self = self;
         this.id = id;
         this.vote = vote;
@@ -36,12 +36,12 @@ final class Brief {
         return id;
     }
 
-    Vote vote() {
+    ArbiterVote vote() {
         return vote;
     }
 
     void read(OpenCaseMessage open) {
-        stage = Stage.valueOf(open.getStage());
+        stage = CaseStage.valueOf(open.getStage());
         file = new Digest(open.getDigest());
         boolean isParty = open.getFile().getAccused().equals(self.key())
                 || open.getFile().getComplainantsList().contains(self.key());
@@ -52,7 +52,7 @@ final class Brief {
 
     /** Whether it is the arbiters' turn. */
     boolean isClosedForEvidence() {
-        return stage != Stage.GATHERING;
+        return stage != CaseStage.GATHERING;
     }
 
     /** Whether nothing of hers is awaited any more. */
@@ -61,12 +61,12 @@ final class Brief {
     }
 
     /** What she does next, and what after that, in case nobody else is awaited; nothing before she knows the file. */
-    List<Stage> next() {
+    List<CaseStage> next() {
         return isClosedForEvidence() ? left.stream().limit(2).toList() : List.of();
     }
 
     /** What an attempt came to: where it was too early, it is made again. */
-    void hear(Stage attempted, Reply reply) {
+    void hear(CaseStage attempted, Reply reply) {
         if (reply.isDone() || reply.is(ArbiterStatus.ALREADY_SEALED) || reply.is(ArbiterStatus.ALREADY_OPENED)) {
             left.remove(attempted);
         } else if (!reply.is(ArbiterStatus.CASE_IS_AT_ANOTHER_STAGE)) {
@@ -83,7 +83,7 @@ final class Brief {
     }
 
     /** What she does at a stage. */
-    ByteString act(Stage asked) {
+    ByteString act(CaseStage asked) {
         return switch (asked) {
             case GATHERING -> ArbiterCommands.readCase(id);
             case SEALING_CONTRIBUTIONS ->
@@ -94,11 +94,11 @@ final class Brief {
         };
     }
 
-    ByteString seal(Vote any) {
+    ByteString seal(ArbiterVote any) {
         return ArbiterCommands.sealVote(id, Seals.vote(file, self, any, secret(SALT)));
     }
 
-    ByteString reveal(Vote any) {
+    ByteString reveal(ArbiterVote any) {
         return ArbiterCommands.openVote(id, any, secret(SALT));
     }
 

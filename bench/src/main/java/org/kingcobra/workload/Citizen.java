@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import org.kingcobra.arbiter.ArbiterCommands;
 import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.CaseId;
+import org.kingcobra.arbiter.CaseStage;
 import org.kingcobra.arbiter.Exhibit;
-import org.kingcobra.arbiter.Stage;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.arbiter.wire.OpenCaseMessage;
@@ -75,15 +75,15 @@ final class Citizen extends ServiceUser {
         return envelope;
     }
 
-    private void act(List<RequestedOperation> envelope, Brief brief, Stage stage) {
+    private void act(List<RequestedOperation> envelope, Brief brief, CaseStage stage) {
         boolean cheats = random.below(ONE_IN_CHEATS) == 0;
-        Vote other = random.pick(Vote.class);
-        if (cheats && stage == Stage.OPENING_VOTES) {
+        ArbiterVote other = random.pick(ArbiterVote.class);
+        if (cheats && stage == CaseStage.OPENING_VOTES) {
             court(envelope, brief.reveal(other));
         }
         court(envelope, brief.act(stage), reply -> brief.hear(stage, reply));
         if (cheats) {
-            court(envelope, stage == Stage.SEALING_VOTES ? brief.seal(other) : brief.act(stage));
+            court(envelope, stage == CaseStage.SEALING_VOTES ? brief.seal(other) : brief.act(stage));
         }
     }
 
@@ -98,7 +98,7 @@ final class Citizen extends ServiceUser {
         } else if (what <= 12) {
             court(envelope, ArbiterCommands.readVerdict(id));
         } else if (what == 13) { // whose turn it is not, perhaps
-            court(envelope, ArbiterCommands.openVote(id, random.pick(Vote.class), Digest.ZERO.bytes()));
+            court(envelope, ArbiterCommands.openVote(id, random.pick(ArbiterVote.class), Digest.ZERO.bytes()));
         } else if (what == 14) { // also of others than the authority
             ClientId arbiter = random.pick(all);
             if (random.below(4) == 0) {
@@ -145,9 +145,9 @@ final class Citizen extends ServiceUser {
     }
 
     /** Mostly as the others: three of four must agree. */
-    private Vote vote(long number) {
-        Vote likely = number % 3 == 0 ? Vote.INNOCENT : Vote.GUILTY;
-        return random.below(3) == 0 ? random.pick(Vote.class) : likely;
+    private ArbiterVote vote(long number) {
+        ArbiterVote likely = number % 3 == 0 ? ArbiterVote.INNOCENT : ArbiterVote.GUILTY;
+        return random.below(3) == 0 ? random.pick(ArbiterVote.class) : likely;
     }
 
     private void readCase(Brief brief, Reply reply) throws InvalidProtocolBufferException {

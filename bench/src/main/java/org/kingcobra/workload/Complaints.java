@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterStatus;
-import org.kingcobra.arbiter.Stage;
+import org.kingcobra.arbiter.CaseStage;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.request.MarketStatus;
@@ -59,7 +59,7 @@ final class Complaints {
     }
 
     private static Optional<ArbiterStatus> refusalToJoin(CourtCase known) {
-        return known.stage() == Stage.GATHERING
+        return known.stage() == CaseStage.GATHERING
                 ? Optional.empty()
                 : Optional.of(ArbiterStatus.CASE_IS_CLOSED_FOR_EVIDENCE);
     }

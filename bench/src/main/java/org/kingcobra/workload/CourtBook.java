@@ -7,9 +7,9 @@ import java.util.function.Function;
 import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.ArbiterStatus;
+import org.kingcobra.arbiter.CaseStage;
 import org.kingcobra.arbiter.Seals;
-import org.kingcobra.arbiter.Stage;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.ArbiterCommand;
 import org.kingcobra.arbiter.wire.OpenContribution;
 import org.kingcobra.arbiter.wire.OpenVote;
@@ -99,7 +99,7 @@ final class CourtBook {
             case SEAL_CONTRIBUTION ->
                 act(
                         command.getSealContribution().getCaseId(),
-                        Stage.SEALING_CONTRIBUTIONS,
+                        CaseStage.SEALING_CONTRIBUTIONS,
                         signer,
                         one -> one.contributions()
                                 .seal(
@@ -109,7 +109,7 @@ final class CourtBook {
             case SEAL_VOTE ->
                 act(
                         command.getSealVote().getCaseId(),
-                        Stage.SEALING_VOTES,
+                        CaseStage.SEALING_VOTES,
                         signer,
                         one -> one.votes()
                                 .seal(signer, new Digest(command.getSealVote().getCommitment())));
@@ -121,7 +121,7 @@ final class CourtBook {
     private Optional<Reply> open(OpenContribution reveal, ClientId signer) {
         return act(
                 reveal.getCaseId(),
-                Stage.OPENING_CONTRIBUTIONS,
+                CaseStage.OPENING_CONTRIBUTIONS,
                 signer,
                 one -> one.contributions()
                         .reveal(
@@ -131,15 +131,15 @@ final class CourtBook {
     }
 
     private Optional<Reply> open(OpenVote reveal, ClientId signer) {
-        Vote vote = Vote.valueOf(reveal.getVote().name());
+        ArbiterVote vote = ArbiterVote.valueOf(reveal.getVote().name());
         return act(
                 reveal.getCaseId(),
-                Stage.OPENING_VOTES,
+                CaseStage.OPENING_VOTES,
                 signer,
                 one -> one.votes().reveal(signer, Seals.vote(one.digest(), signer, vote, reveal.getSalt()), vote));
     }
 
-    private Optional<Reply> act(long number, Stage stage, ClientId signer, Function<CourtCase, Reply> action) {
+    private Optional<Reply> act(long number, CaseStage stage, ClientId signer, Function<CourtCase, Reply> action) {
         return inCase(number, one -> hearings.act(one, stage, signer, action, nowMicros));
     }
 

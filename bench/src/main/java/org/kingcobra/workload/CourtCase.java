@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.arbiter.ArbiterStatus;
+import org.kingcobra.arbiter.CaseStage;
 import org.kingcobra.arbiter.Exhibit;
-import org.kingcobra.arbiter.Stage;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.CaseFileMessage;
 import org.kingcobra.arbiter.wire.ExhibitMessage;
 import org.kingcobra.bft.Reply;
@@ -70,10 +70,10 @@ final class CourtCase {
     private final ClientId complainant;
     private final List<Brought> exhibits = new ArrayList<>();
     private final Round<ByteString> contributions = new Round<>();
-    private final Round<Vote> votes = new Round<>();
+    private final Round<ArbiterVote> votes = new Round<>();
     private final TreeSet<ClientId> panel = new TreeSet<>();
     private long complaints;
-    private Stage stage = Stage.GATHERING;
+    private CaseStage stage = CaseStage.GATHERING;
     private long deadlineMicros;
     private Digest digest = Digest.ZERO;
 
@@ -100,7 +100,7 @@ final class CourtCase {
         return somebody.equals(complainant);
     }
 
-    Stage stage() {
+    CaseStage stage() {
         return stage;
     }
 
@@ -117,7 +117,7 @@ final class CourtCase {
         return contributions;
     }
 
-    Round<Vote> votes() {
+    Round<ArbiterVote> votes() {
         return votes;
     }
 
@@ -138,7 +138,7 @@ final class CourtCase {
         if (!isParty(submitter)) {
             return Reply.refused(ArbiterStatus.NOT_A_PARTY);
         }
-        if (stage != Stage.GATHERING) {
+        if (stage != CaseStage.GATHERING) {
             return Reply.refused(ArbiterStatus.CASE_IS_CLOSED_FOR_EVIDENCE);
         }
         if (exhibits.stream().anyMatch(known -> known.words().equals(words))) {
@@ -175,14 +175,14 @@ final class CourtCase {
         digest = Digest.of(file.build().toByteString());
     }
 
-    void enter(Stage next, long untilMicros) {
+    void enter(CaseStage next, long untilMicros) {
         stage = next;
         deadlineMicros = untilMicros;
     }
 
     /** Why an arbiter who is on the roll may not do now what belongs to a stage. */
-    Optional<ArbiterStatus> refusal(Stage asked, ClientId arbiter) {
-        boolean isVote = asked == Stage.SEALING_VOTES || asked == Stage.OPENING_VOTES;
+    Optional<ArbiterStatus> refusal(CaseStage asked, ClientId arbiter) {
+        boolean isVote = asked == CaseStage.SEALING_VOTES || asked == CaseStage.OPENING_VOTES;
         if (isVote && !panel.isEmpty() && !panel.contains(arbiter)) {
             return Optional.of(ArbiterStatus.NOT_ON_THE_PANEL);
         }

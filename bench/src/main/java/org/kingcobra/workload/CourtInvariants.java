@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.OpenCase;
 import org.kingcobra.arbiter.Verdict;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.TrackRecord;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Violation;
@@ -63,7 +63,7 @@ final class CourtInvariants implements Check {
         if (expected.isEmpty()) {
             return Optional.of(verdict.id() + " should be open, and is " + verdict.outcome());
         }
-        TreeMap<ClientId, Optional<Vote>> ballots = new TreeMap<>();
+        TreeMap<ClientId, Optional<ArbiterVote>> ballots = new TreeMap<>();
         for (Verdict.Seat seat : verdict.seats()) {
             if (ballots.put(seat.arbiter(), seat.vote()) != null) {
                 return Optional.of("two votes of " + seat.arbiter() + " count in " + verdict.id());

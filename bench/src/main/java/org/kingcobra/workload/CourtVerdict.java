@@ -3,9 +3,9 @@ package org.kingcobra.workload;
 import com.google.common.collect.ImmutableSortedMap;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.ClientId;
  *
  * @param ballots of each arbiter of the panel her one vote, if it counts
  */
-record CourtVerdict(Outcome outcome, Reason reason, SortedMap<ClientId, Optional<Vote>> ballots) {
+record CourtVerdict(Outcome outcome, Reason reason, SortedMap<ClientId, Optional<ArbiterVote>> ballots) {
     CourtVerdict {
         ballots = ImmutableSortedMap.copyOfSorted(ballots);
     }
@@ -29,23 +29,23 @@ record CourtVerdict(Outcome outcome, Reason reason, SortedMap<ClientId, Optional
      * @param deciding so many equal ones decide
      * @param isCredible whether somebody who complained is to be believed
      */
-    static CourtVerdict of(SortedMap<ClientId, Optional<Vote>> ballots, int deciding, boolean isCredible) {
-        if (count(ballots, Vote.GUILTY) >= deciding) {
+    static CourtVerdict of(SortedMap<ClientId, Optional<ArbiterVote>> ballots, int deciding, boolean isCredible) {
+        if (count(ballots, ArbiterVote.GUILTY) >= deciding) {
             return isCredible
                     ? new CourtVerdict(Outcome.PROVEN, Reason.PANEL_FOUND_GUILTY, ballots)
                     : new CourtVerdict(Outcome.UNPROVEN, Reason.COMPLAINANT_LACKS_CREDIBILITY, ballots);
         }
-        if (count(ballots, Vote.INNOCENT) >= deciding) {
+        if (count(ballots, ArbiterVote.INNOCENT) >= deciding) {
             return new CourtVerdict(Outcome.CLEARED, Reason.PANEL_FOUND_INNOCENT, ballots);
         }
-        boolean findsTooLittle = count(ballots, Vote.INSUFFICIENT) >= deciding;
+        boolean findsTooLittle = count(ballots, ArbiterVote.INSUFFICIENT) >= deciding;
         return new CourtVerdict(
                 Outcome.UNPROVEN,
                 findsTooLittle ? Reason.EVIDENCE_IS_INSUFFICIENT : Reason.PANEL_DID_NOT_AGREE,
                 ballots);
     }
 
-    private static long count(SortedMap<ClientId, Optional<Vote>> ballots, Vote vote) {
+    private static long count(SortedMap<ClientId, Optional<ArbiterVote>> ballots, ArbiterVote vote) {
         return ballots.values().stream().filter(Optional.of(vote)::equals).count();
     }
 }

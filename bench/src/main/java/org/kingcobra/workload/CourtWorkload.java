@@ -7,7 +7,7 @@ import org.kingcobra.arbiter.ArbiterRules.Fines;
 import org.kingcobra.arbiter.ArbiterRules.Windows;
 import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.tally.PanelSize;
-import org.kingcobra.arbiter.tally.Ratio;
+import org.kingcobra.arbiter.tally.Rational;
 import org.kingcobra.arbiter.tally.Standards;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -39,7 +39,7 @@ public final class CourtWorkload implements Workload {
     /** Evidence is gathered until the clocks are read again; arbiters have longer, but not in every run long enough. */
     private static final Windows WINDOWS = new Windows(1, 30_000_000, 30_000_000, 1);
 
-    private static final Ratio NINE_OF_TEN = Ratio.perMille(900);
+    private static final Rational NINE_OF_TEN = Rational.perMille(900);
     private static final long SUPPLY_CAP = 1_000_000;
 
     private final Size size;

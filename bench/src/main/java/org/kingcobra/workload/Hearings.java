@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterStatus;
+import org.kingcobra.arbiter.CaseStage;
 import org.kingcobra.arbiter.Lottery;
-import org.kingcobra.arbiter.Stage;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -67,12 +67,12 @@ final class Hearings {
 
     CourtCase begin(CourtCase one, long nowMicros) {
         open.put(one.number(), one);
-        enter(one, Stage.GATHERING, nowMicros);
+        enter(one, CaseStage.GATHERING, nowMicros);
         return one;
     }
 
     /** An arbiter seals or reveals; the case moves on once nobody is awaited. */
-    Reply act(CourtCase one, Stage stage, ClientId arbiter, Function<CourtCase, Reply> action, long nowMicros) {
+    Reply act(CourtCase one, CaseStage stage, ClientId arbiter, Function<CourtCase, Reply> action, long nowMicros) {
         Optional<ArbiterStatus> refusal = Optional.empty();
         if (!roll.contains(arbiter)) {
             refusal = Optional.of(ArbiterStatus.NOT_ENROLLED);
@@ -131,20 +131,20 @@ final class Hearings {
                 if (roll.size() < seats() || eligible(one).size() < deciding()) {
                     end(one, CourtVerdict.unproven(Reason.ROLL_IS_TOO_SMALL), nowMicros);
                 } else {
-                    enter(one, Stage.SEALING_CONTRIBUTIONS, nowMicros);
+                    enter(one, CaseStage.SEALING_CONTRIBUTIONS, nowMicros);
                 }
             }
-            case SEALING_CONTRIBUTIONS -> enter(one, Stage.OPENING_CONTRIBUTIONS, nowMicros);
+            case SEALING_CONTRIBUTIONS -> enter(one, CaseStage.OPENING_CONTRIBUTIONS, nowMicros);
             case OPENING_CONTRIBUTIONS -> {
                 one.contributions().revealed().keySet().retainAll(roll);
                 if (one.contributions().revealed().size() < deciding()) {
                     end(one, CourtVerdict.unproven(Reason.TOO_FEW_CONTRIBUTIONS), nowMicros);
                 } else {
                     draw(one);
-                    enter(one, Stage.SEALING_VOTES, nowMicros);
+                    enter(one, CaseStage.SEALING_VOTES, nowMicros);
                 }
             }
-            case SEALING_VOTES -> enter(one, Stage.OPENING_VOTES, nowMicros);
+            case SEALING_VOTES -> enter(one, CaseStage.OPENING_VOTES, nowMicros);
             case OPENING_VOTES -> end(one, verdict(one), nowMicros);
         }
     }
@@ -165,9 +165,9 @@ final class Hearings {
 
     /** The vote of whoever is off the roll by now counts no more. */
     private CourtVerdict verdict(CourtCase one) {
-        TreeMap<ClientId, Optional<Vote>> ballots = new TreeMap<>();
+        TreeMap<ClientId, Optional<ArbiterVote>> ballots = new TreeMap<>();
         for (ClientId arbiter : one.panel()) {
-            Optional<Vote> vote =
+            Optional<ArbiterVote> vote =
                     Optional.ofNullable(one.votes().revealed().get(arbiter)).filter(unused -> roll.contains(arbiter));
             ballots.put(arbiter, vote);
         }
@@ -180,7 +180,7 @@ final class Hearings {
         complaints.ended(one, verdict, nowMicros);
     }
 
-    private void enter(CourtCase one, Stage stage, long nowMicros) {
+    private void enter(CourtCase one, CaseStage stage, long nowMicros) {
         long lasts = switch (stage) {
             case GATHERING -> rules.windows().gatheringMicros();
             case SEALING_CONTRIBUTIONS, OPENING_CONTRIBUTIONS -> rules.windows().lotteryMicros();

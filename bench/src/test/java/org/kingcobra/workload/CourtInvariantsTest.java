@@ -18,8 +18,8 @@ import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.CaseId;
 import org.kingcobra.arbiter.OpenCase;
 import org.kingcobra.arbiter.Verdict;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
-import org.kingcobra.arbiter.tally.Vote;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
@@ -98,10 +98,10 @@ class CourtInvariantsTest {
     }
 
     /** Every arbiter does what is asked of her, once; the book may be told of something else. */
-    private void everybodyActs(Function<ByteString, ByteString> asTheBookHears, Vote... votes) {
+    private void everybodyActs(Function<ByteString, ByteString> asTheBookHears, ArbiterVote... votes) {
         for (int i = 0; i < ARBITERS.size(); i++) {
             Identity arbiter = ARBITERS.get(i);
-            Vote vote = i < votes.length ? votes[i] : Vote.GUILTY;
+            ArbiterVote vote = i < votes.length ? votes[i] : ArbiterVote.GUILTY;
             Strategy strategy = file -> vote;
             ArbiterProgram program = new ArbiterProgram(
                     arbiter.id(), Digest.of(arbiter.id().key()).bytes(), strategy);
@@ -115,7 +115,7 @@ class CourtInvariantsTest {
         return harness.service(ArbiterService.class);
     }
 
-    private void hear(Vote... votes) {
+    private void hear(ArbiterVote... votes) {
         pass(2);
         for (int round = 0; round < 4; round++) {
             everybodyActs(Function.identity(), votes);
@@ -132,14 +132,14 @@ class CourtInvariantsTest {
 
     @Test
     void bookAndCourtAgreeOnAConviction() {
-        hear(Vote.GUILTY, Vote.INNOCENT);
+        hear(ArbiterVote.GUILTY, ArbiterVote.INNOCENT);
         assertEquals(Reason.PANEL_FOUND_GUILTY, verdict().reason());
         assertEquals(List.of(), found());
     }
 
     @Test
     void bookAndCourtAgreeThatTwoAreTooFewToConvict() {
-        hear(Vote.GUILTY, Vote.INNOCENT, Vote.INSUFFICIENT);
+        hear(ArbiterVote.GUILTY, ArbiterVote.INNOCENT, ArbiterVote.INSUFFICIENT);
         assertEquals(Reason.PANEL_DID_NOT_AGREE, verdict().reason());
         assertEquals(List.of(), found());
     }
@@ -161,7 +161,7 @@ class CourtInvariantsTest {
             everybodyActs(Function.identity());
             everybodyActs(Function.identity());
         }
-        order(AUTHORITY, ArbiterCommands.openVote(FIRST, Vote.GUILTY, Digest.ZERO.bytes()));
+        order(AUTHORITY, ArbiterCommands.openVote(FIRST, ArbiterVote.GUILTY, Digest.ZERO.bytes()));
         order(ALICE, ByteString.copyFromUtf8("?"));
         assertEquals(List.of(), found());
     }

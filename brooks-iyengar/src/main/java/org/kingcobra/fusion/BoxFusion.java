@@ -29,7 +29,7 @@ public final class BoxFusion {
             return noQuorum(parameters, present.size(), horizontal.maxOverlap);
         }
         Extent vertical = extent(present, 1, parameters.needed());
-        Invariant.check(
+        SelfCheck.check(
                 horizontal.maxOverlap == vertical.maxOverlap,
                 "the sweeps disagree on the overlap: %s and %s",
                 horizontal.maxOverlap,

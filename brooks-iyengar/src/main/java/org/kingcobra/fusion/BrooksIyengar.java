@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
+import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Outcome;
@@ -41,7 +42,7 @@ public final class BrooksIyengar {
         Outcome outcome = scratch.fuse(parameters, round.lows(), round.highs(), round.present(), estimator);
         if (outcome == Outcome.NO_QUORUM) {
             int minFaulty = parameters.sensors() - scratch.maxOverlap();
-            Invariant.check(
+            SelfCheck.check(
                     minFaulty > parameters.tau(), "no quorum, yet only %s of tau %s", minFaulty, parameters.tau());
             return new NoQuorum(scratch.maxOverlap(), parameters.needed(), round.present(), minFaulty);
         }
@@ -80,7 +81,7 @@ public final class BrooksIyengar {
 
     private static Fused fused(FusionParameters parameters, Round round, Estimate estimate, FusionScratch scratch) {
         List<Accused> accused = round.accusedGiven(scratch);
-        Invariant.check(
+        SelfCheck.check(
                 accused.size() + round.missing() <= parameters.tau(),
                 "%s accused or missing exceed tau %s",
                 accused.size() + round.missing(),

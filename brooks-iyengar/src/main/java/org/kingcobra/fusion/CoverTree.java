@@ -17,7 +17,7 @@ final class CoverTree {
 
     /** Adds {@code amount} to the slots {@code first} to {@code last}, both included. */
     void add(int first, int last, int amount) {
-        Invariant.check(0 <= first && first <= last && last < slots, "slots %s to %s", first, last);
+        SelfCheck.check(0 <= first && first <= last && last < slots, "slots %s to %s", first, last);
         add(new Range(first, last, amount), 1, 0, slots - 1);
     }
 

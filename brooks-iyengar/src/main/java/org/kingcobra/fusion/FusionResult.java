@@ -118,4 +118,7 @@ public sealed interface FusionResult {
             return Outcome.FUSED;
         }
     }
+
+    /** A point estimate, rounded half-even to the channel's unit, under the name of the estimator that gave it. */
+    record Estimate(Estimator estimator, long value) {}
 }

@@ -28,7 +28,7 @@ final class Round {
             report.match(filing).ifPresent(evidence -> proven.add(new Accused(filing.sensor, evidence)));
             filing.sensor++;
         }
-        Invariant.check(
+        SelfCheck.check(
                 present + missing + proven.size() == sensors, "%s readings do not add up to %s", present, sensors);
     }
 
@@ -58,7 +58,7 @@ final class Round {
         List<Accused> accused = new ArrayList<>(proven);
         for (int i = 0; i < present; i++) {
             if (scratch.isDisjointFromRegions(lows[i], highs[i])) {
-                accused.add(new Accused(sensorOfReading[i], EvidenceClass.DISJOINT_FROM_REGIONS));
+                accused.add(new Accused(sensorOfReading[i], SensorFault.DISJOINT_FROM_REGIONS));
             }
         }
         accused.sort(Comparator.comparingInt(Accused::sensor));
@@ -66,11 +66,11 @@ final class Round {
     }
 
     /** Files each report where it belongs; answers with the evidence that the report is by itself. */
-    private final class Filing implements SensorReport.Cases<Optional<EvidenceClass>> {
+    private final class Filing implements SensorReport.Cases<Optional<SensorFault>> {
         private int sensor;
 
         @Override
-        public Optional<EvidenceClass> reading(Interval interval) {
+        public Optional<SensorFault> reading(Interval interval) {
             lows[present] = interval.lo();
             highs[present] = interval.hi();
             sensorOfReading[present] = sensor;
@@ -79,19 +79,19 @@ final class Round {
         }
 
         @Override
-        public Optional<EvidenceClass> missing() {
+        public Optional<SensorFault> missing() {
             missing++;
             return Optional.empty();
         }
 
         @Override
-        public Optional<EvidenceClass> equivocator() {
-            return Optional.of(EvidenceClass.EQUIVOCATION);
+        public Optional<SensorFault> equivocator() {
+            return Optional.of(SensorFault.EQUIVOCATION);
         }
 
         @Override
-        public Optional<EvidenceClass> violator() {
-            return Optional.of(EvidenceClass.PROTOCOL_VIOLATION);
+        public Optional<SensorFault> violator() {
+            return Optional.of(SensorFault.PROTOCOL_VIOLATION);
         }
     }
 }

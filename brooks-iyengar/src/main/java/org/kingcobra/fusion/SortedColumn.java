@@ -53,7 +53,7 @@ final class SortedColumn {
 
     private int indexOf(long value) {
         int found = Arrays.binarySearch(values, 0, size, value);
-        Invariant.check(found >= 0, "value %s is not among the %s of the column", value, size);
+        SelfCheck.check(found >= 0, "value %s is not among the %s of the column", value, size);
         return found;
     }
 }

@@ -125,7 +125,7 @@ final class NaiveOracle {
         List<Accused> accused = new ArrayList<>();
         for (int i = 0; i < readings.size(); i++) {
             if ((seen >> i & 1) == 0) {
-                accused.add(new Accused(i, EvidenceClass.DISJOINT_FROM_REGIONS));
+                accused.add(new Accused(i, SensorFault.DISJOINT_FROM_REGIONS));
             }
         }
         return accused;

@@ -95,6 +95,6 @@ final class Notation {
     }
 
     static Accused disjoint(int sensorFromOne) {
-        return new Accused(sensorFromOne - 1, EvidenceClass.DISJOINT_FROM_REGIONS);
+        return new Accused(sensorFromOne - 1, SensorFault.DISJOINT_FROM_REGIONS);
     }
 }

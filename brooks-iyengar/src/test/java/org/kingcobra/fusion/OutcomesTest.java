@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.fusion.EvidenceClass.DISJOINT_FROM_REGIONS;
-import static org.kingcobra.fusion.EvidenceClass.EQUIVOCATION;
-import static org.kingcobra.fusion.EvidenceClass.PROTOCOL_VIOLATION;
 import static org.kingcobra.fusion.Notation.fuse;
 import static org.kingcobra.fusion.Notation.fused;
 import static org.kingcobra.fusion.Notation.interval;
 import static org.kingcobra.fusion.Notation.region;
+import static org.kingcobra.fusion.SensorFault.DISJOINT_FROM_REGIONS;
+import static org.kingcobra.fusion.SensorFault.EQUIVOCATION;
+import static org.kingcobra.fusion.SensorFault.PROTOCOL_VIOLATION;
 
 import java.util.Collections;
 import java.util.List;
@@ -98,7 +98,7 @@ class OutcomesTest {
     void aProofStandsWithoutTauAndDisjointnessRanksAsStatistical() {
         assertTrue(EQUIVOCATION.isProof() && PROTOCOL_VIOLATION.isProof());
         assertFalse(DISJOINT_FROM_REGIONS.isProof());
-        assertEquals(EvidenceClass.STATISTICAL, DISJOINT_FROM_REGIONS.forSanction());
+        assertEquals(SensorFault.STATISTICAL, DISJOINT_FROM_REGIONS.forSanction());
         assertEquals(EQUIVOCATION, EQUIVOCATION.forSanction());
     }
 

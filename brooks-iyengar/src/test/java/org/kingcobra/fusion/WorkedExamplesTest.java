@@ -16,6 +16,7 @@ import static org.kingcobra.fusion.Notation.region;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 
 /** The worked examples of the literature and our own, exactly. Sensors count from 1 in comments. */

@@ -76,7 +76,7 @@ final class Escrows {
                 room--;
             }
         }
-        state.work.spend(end / Queries.PASSED_PER_STEP);
+        state.work.spend(end / LedgerQueries.PASSED_PER_STEP);
         return deposit.build();
     }
 

@@ -45,7 +45,7 @@ public final class Ledger implements Service, StakeRegistry {
     private final Reaper reaper;
     private final Retiring retiring;
     private final Fines fines;
-    private final Queries queries;
+    private final LedgerQueries queries;
 
     public Ledger(LedgerConfiguration configuration, StateSpace space) {
         this(configuration, space, TransferRule::new);
@@ -64,7 +64,7 @@ public final class Ledger implements Service, StakeRegistry {
         reaper = new Reaper(state, space);
         retiring = new Retiring(state, rule, columns, reaper);
         fines = new Fines(state, reaper);
-        queries = new Queries(state, escrows, openings);
+        queries = new LedgerQueries(state, escrows, openings);
     }
 
     /** Where every replica of a group mounts its ledger. */

@@ -157,7 +157,8 @@ class MacClientTest {
 
     @Test
     void manyCoinsComeInPages() {
-        cast.done(MINT, LedgerCommands.mint(1, 2 * Queries.ASKED_MAX + 5, CAROL.id()));
-        assertEquals(2 * Queries.ASKED_MAX + 5, purse(CAROL).coins().join().size());
+        cast.done(MINT, LedgerCommands.mint(1, 2 * LedgerQueries.ASKED_MAX + 5, CAROL.id()));
+        assertEquals(
+                2 * LedgerQueries.ASKED_MAX + 5, purse(CAROL).coins().join().size());
     }
 }

@@ -9,7 +9,7 @@ import org.kingcobra.bft.EvidenceClass;
  *
  * @param confidence how likely guilt is (innocence, where cleared) given what the panel found and the prior
  */
-public record Judgement(Outcome outcome, Reason reason, Ratio confidence) {
+public record Judgement(Outcome outcome, Reason reason, Rational confidence) {
     /** Why the outcome is what it is, in descending precedence, and what would have changed it. */
     public enum Reason {
         EVIDENCE_PROVES_IT("proof that the evidence was not signed by the key of the accused"),
@@ -33,11 +33,11 @@ public record Judgement(Outcome outcome, Reason reason, Ratio confidence) {
         }
     }
 
-    public static final Judgement PROOF = new Judgement(Outcome.PROVEN, Reason.EVIDENCE_PROVES_IT, Ratio.ONE);
+    public static final Judgement PROOF = new Judgement(Outcome.PROVEN, Reason.EVIDENCE_PROVES_IT, Rational.ONE);
 
     /** No panel could be seated. */
     public static Judgement unproven(Reason reason) {
-        return new Judgement(Outcome.UNPROVEN, reason, Ratio.ZERO);
+        return new Judgement(Outcome.UNPROVEN, reason, Rational.ZERO);
     }
 
     /**
@@ -47,9 +47,9 @@ public record Judgement(Outcome outcome, Reason reason, Ratio confidence) {
      * @param trailIsComplete whether every hop of every disputed coin is known
      */
     public static Judgement of(
-            EvidenceClass evidenceClass, Tally tally, Standards standards, Ratio prior, boolean trailIsComplete) {
-        Ratio confidence = standards.posterior(prior);
-        Ratio ofInnocence = standards.posterior(prior.complement());
+            EvidenceClass evidenceClass, Tally tally, Standards standards, Rational prior, boolean trailIsComplete) {
+        Rational confidence = standards.posterior(prior);
+        Rational ofInnocence = standards.posterior(prior.complement());
         return switch (tally.outcome()) {
             case CLEARED -> new Judgement(Outcome.CLEARED, Reason.PANEL_FOUND_INNOCENT, ofInnocence);
             case UNPROVEN ->

@@ -12,22 +12,22 @@ public final class Jury {
      * The probability that more than half are right. Grows with the panel when an arbiter is right more often than not, and
      * shrinks with it when she is not.
      */
-    public static Ratio majorityIsRight(int arbiters, Ratio competence) {
+    public static Rational majorityIsRight(int arbiters, Rational competence) {
         return atLeast(Math.floorDiv(arbiters, 2) + 1, arbiters, competence);
     }
 
     /** The probability that a panel finds guilty whoever is guilty: at least 2g+1 of 3g+1 are right. */
-    public static Ratio sensitivity(PanelSize panel, Ratio competence) {
+    public static Rational sensitivity(PanelSize panel, Rational competence) {
         return atLeast(panel.deciding(), panel.seats(), competence);
     }
 
     /** The probability that a panel does not find guilty who is innocent: fewer than 2g+1 of 3g+1 are wrong. */
-    public static Ratio specificity(PanelSize panel, Ratio competence) {
+    public static Rational specificity(PanelSize panel, Rational competence) {
         return atLeast(panel.deciding(), panel.seats(), competence.complement()).complement();
     }
 
     /** The probability of at least so many successes in independent trials. */
-    public static Ratio atLeast(int successes, int trials, Ratio probability) {
+    public static Rational atLeast(int successes, int trials, Rational probability) {
         checkArgument(probability.isProbability(), "expected a probability from 0 to 1, got %s", probability);
         checkArgument(trials >= 1, "expected at least one trial, got %s", trials);
         BigInteger success = probability.numerator();
@@ -40,6 +40,6 @@ public final class Jury {
             }
             ways = ways.multiply(BigInteger.valueOf((long) trials - k)).divide(BigInteger.valueOf(k + 1L));
         }
-        return new Ratio(sum, probability.denominator().pow(trials));
+        return new Rational(sum, probability.denominator().pow(trials));
     }
 }

@@ -23,13 +23,13 @@ public record Tally(PanelSize panel, int guilty, int insufficient, int innocent,
     }
 
     /** Counts one vote for each seat that cast one; the other seats are silent. */
-    public static Tally of(PanelSize panel, Collection<Vote> votes) {
+    public static Tally of(PanelSize panel, Collection<ArbiterVote> votes) {
         check(votes.size() <= panel.seats(), "%s votes for %s seats", votes.size(), panel.seats());
         return new Tally(
                 panel,
-                Collections.frequency(votes, Vote.GUILTY),
-                Collections.frequency(votes, Vote.INSUFFICIENT),
-                Collections.frequency(votes, Vote.INNOCENT),
+                Collections.frequency(votes, ArbiterVote.GUILTY),
+                Collections.frequency(votes, ArbiterVote.INSUFFICIENT),
+                Collections.frequency(votes, ArbiterVote.INNOCENT),
                 panel.seats() - votes.size());
     }
 

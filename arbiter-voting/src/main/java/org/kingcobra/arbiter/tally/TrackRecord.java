@@ -10,7 +10,7 @@ public record TrackRecord(long upheld, long dismissed) {
     public static final TrackRecord NEWCOMER = new TrackRecord(0, 0);
 
     private static final long DISMISSED_BEFORE_HABIT = 3;
-    private static final Ratio CREDIBILITY_OF_HABIT = Ratio.of(1, 4);
+    private static final Rational CREDIBILITY_OF_HABIT = Rational.of(1, 4);
 
     public TrackRecord {
         checkArgument(upheld >= 0 && dismissed >= 0, "expected counts from 0, got %s and %s", upheld, dismissed);
@@ -25,8 +25,8 @@ public record TrackRecord(long upheld, long dismissed) {
     }
 
     /** (upheld + 1) / (upheld + dismissed + 2). */
-    public Ratio credibility() {
-        return Ratio.of(Math.addExact(upheld, 1), Math.addExact(Math.addExact(upheld, dismissed), 2));
+    public Rational credibility() {
+        return Rational.of(Math.addExact(upheld, 1), Math.addExact(Math.addExact(upheld, dismissed), 2));
     }
 
     /** Three complaints or more were dismissed, and she is believed less than one time in four. */

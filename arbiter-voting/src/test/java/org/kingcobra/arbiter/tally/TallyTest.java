@@ -50,10 +50,10 @@ class TallyTest {
         assertEquals(1, new PanelSize(0).seats());
     }
 
-    static List<Vote> votes(int guilty, int insufficient, int innocent) {
-        List<Vote> votes = new java.util.ArrayList<>(Collections.nCopies(guilty, Vote.GUILTY));
-        votes.addAll(Collections.nCopies(insufficient, Vote.INSUFFICIENT));
-        votes.addAll(Collections.nCopies(innocent, Vote.INNOCENT));
+    static List<ArbiterVote> votes(int guilty, int insufficient, int innocent) {
+        List<ArbiterVote> votes = new java.util.ArrayList<>(Collections.nCopies(guilty, ArbiterVote.GUILTY));
+        votes.addAll(Collections.nCopies(insufficient, ArbiterVote.INSUFFICIENT));
+        votes.addAll(Collections.nCopies(innocent, ArbiterVote.INNOCENT));
         return votes;
     }
 }

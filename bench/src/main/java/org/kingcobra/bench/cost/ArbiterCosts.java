@@ -19,7 +19,7 @@ import org.kingcobra.arbiter.Exhibit;
 import org.kingcobra.arbiter.OpenCase;
 import org.kingcobra.arbiter.ReplicaFaultVerifier;
 import org.kingcobra.arbiter.Seals;
-import org.kingcobra.arbiter.tally.Vote;
+import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.execution.MerkleTree;
@@ -58,11 +58,11 @@ public final class ArbiterCosts {
                 eachCase(
                         replica,
                         one -> ArbiterCommands.sealVote(
-                                one.id(), Seals.vote(one.digest(), EVE.id(), Vote.INNOCENT, SECRET)));
+                                one.id(), Seals.vote(one.digest(), EVE.id(), ArbiterVote.INNOCENT, SECRET)));
                 return commands(
                         ArbiterService.TAG,
                         open.size(),
-                        i -> ArbiterCommands.openVote(open.get(i), Vote.INNOCENT, SECRET));
+                        i -> ArbiterCommands.openVote(open.get(i), ArbiterVote.INNOCENT, SECRET));
             })
             .add("seal vote", replica -> {
                 replica.advanceTo(START_MICROS);

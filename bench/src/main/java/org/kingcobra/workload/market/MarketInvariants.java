@@ -10,8 +10,8 @@ import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterRules.Windows;
 import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.CaseId;
+import org.kingcobra.arbiter.CaseStage;
 import org.kingcobra.arbiter.OpenCase;
-import org.kingcobra.arbiter.Stage;
 import org.kingcobra.arbiter.Verdict;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.bft.model.ClientId;
@@ -39,7 +39,7 @@ final class MarketInvariants implements Check {
     record Known(
             MarketBook book, ArbiterRules rules, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
 
-    private record Step(Stage stage, long deadlineMicros) {}
+    private record Step(CaseStage stage, long deadlineMicros) {}
 
     /** Cases that the arbiters take up each time that agreed time advances, earliest deadline first; others wait for the next time. */
     private static final int CASES_PER_ADVANCE = 16;
@@ -147,7 +147,7 @@ final class MarketInvariants implements Check {
             boolean isNew = before == null || before.stage() != step.stage();
             boolean isTooLong = isKnown && isNew && open.deadlineMicros() > now + longest(open.stage());
             boolean isPutOff = !isNew // evidence may be gathered on
-                    && open.stage() != Stage.GATHERING
+                    && open.stage() != CaseStage.GATHERING
                     && !before.equals(step);
             if (isLate || isTooLong || isPutOff) {
                 add(
@@ -178,7 +178,7 @@ final class MarketInvariants implements Check {
         }
     }
 
-    private long longest(Stage stage) {
+    private long longest(CaseStage stage) {
         Windows windows = known.rules().windows();
         return switch (stage) {
             case GATHERING -> windows.gatheringMicros();

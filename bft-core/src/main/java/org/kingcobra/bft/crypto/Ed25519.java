@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Field;
 import java.security.Provider;
 import java.util.Optional;
+import org.kingcobra.bft.crypto.SignatureProvider.BouncyCastleProvider;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;

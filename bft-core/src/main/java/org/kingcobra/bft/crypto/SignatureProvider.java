@@ -1,5 +1,7 @@
 package org.kingcobra.bft.crypto;
 
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
+
 /** One implementation of Ed25519 under the rule of {@link SignatureRule}. Safe for use from many threads. */
 interface SignatureProvider {
     /** As the log names it. */
@@ -13,4 +15,28 @@ interface SignatureProvider {
 
     /** A signature of 64 bytes by the private key that the seed of 32 bytes stands for. */
     byte[] sign(byte[] seed, byte[] message);
+
+    /**
+     * BouncyCastle's own arithmetic. Its verifier multiplies by the cofactor, as RFC 8032 leaves it free to; the others do not. With R
+     * and A of prime order both equations agree, so R is checked as well.
+     */
+    final class BouncyCastleProvider implements SignatureProvider {
+        @Override
+        public String name() {
+            return "BouncyCastle";
+        }
+
+        @Override
+        public boolean verify(byte[] publicKey, byte[] message, byte[] signature) {
+            return Ed25519.verify(signature, 0, publicKey, 0, message, 0, message.length)
+                    && SignatureRule.isPrimeOrderPoint(signature, 0);
+        }
+
+        @Override
+        public byte[] sign(byte[] seed, byte[] message) {
+            byte[] signature = new byte[SignatureRule.SIGNATURE_BYTES];
+            Ed25519.sign(seed, 0, message, 0, message.length, signature, 0);
+            return signature;
+        }
+    }
 }

@@ -49,7 +49,8 @@ public record ChannelRules(
 
     /** {@link FusionStatus#ACCEPTED}, or the first thing that is wrong. */
     public FusionStatus check() {
-        if (!Names.isUnit(unit.name()) || !sensors.stream().allMatch(sensor -> Names.isLegal(sensor.name()))) {
+        if (!LegalNames.isUnit(unit.name())
+                || !sensors.stream().allMatch(sensor -> LegalNames.isLegal(sensor.name()))) {
             return FusionStatus.NAME_IS_ILLEGAL;
         }
         if (unit.scale() < 0 || unit.scale() > SCALE_MAX) {

@@ -32,7 +32,7 @@ final class Channels {
         if (state.channels.contains(name)) {
             return Reply.refused(FusionStatus.CHANNEL_EXISTS);
         }
-        FusionStatus legal = Names.isLegal(name) ? rules.get().check() : FusionStatus.NAME_IS_ILLEGAL;
+        FusionStatus legal = LegalNames.isLegal(name) ? rules.get().check() : FusionStatus.NAME_IS_ILLEGAL;
         if (legal != FusionStatus.ACCEPTED) {
             return Reply.refused(legal);
         }

@@ -20,11 +20,11 @@ import org.kingcobra.fusion.wire.state.EvidenceKeyState;
  */
 final class EvidenceBook {
     private final ReplicatedMap<SensorKey, SensorRecord> records;
-    private final ReplicatedMap<Key, Evidence> evidence;
+    private final ReplicatedMap<Key, SensorEvidence> evidence;
 
     EvidenceBook(StateSpace state) {
         records = state.map("sensors", SensorKey.CODEC, SensorRecord.CODEC);
-        evidence = state.map("evidence", Key.CODEC, Evidence.CODEC);
+        evidence = state.map("evidence", Key.CODEC, SensorEvidence.CODEC);
     }
 
     SensorRecord record(SensorKey sensor) {
@@ -37,12 +37,12 @@ final class EvidenceBook {
 
     /** Keeps the evidence and accuses. */
     void accuse(SensorKey sensor, AccusationKind kind, long round, ByteString bytes, Context context) {
-        evidence.put(new Key(sensor, kind), new Evidence(kind, round, bytes));
+        evidence.put(new Key(sensor, kind), new SensorEvidence(kind, round, bytes));
         context.emit(new SensorAccused(sensor.channel(), round, sensor.sensor(), kind, kind.evidenceClass(), bytes));
     }
 
     /** The newest of each kind, proofs first. */
-    List<Evidence> evidence(SensorKey sensor) {
+    List<SensorEvidence> evidence(SensorKey sensor) {
         return Arrays.stream(AccusationKind.values())
                 .map(kind -> evidence.get(new Key(sensor, kind)))
                 .flatMap(Optional::stream)

@@ -22,7 +22,7 @@ public record FusionAnswer<T>(Reply reply, Optional<T> value) {
     public record RoundAnswer(FusionStatus status, Optional<ClosedRound> round) {}
 
     /** What is known about a sensor, and the newest evidence against it, proofs first. */
-    public record SensorFile(SensorRecord record, List<Evidence> evidence) {
+    public record SensorFile(SensorRecord record, List<SensorEvidence> evidence) {
         public SensorFile {
             evidence = List.copyOf(evidence);
         }
@@ -84,7 +84,7 @@ public record FusionAnswer<T>(Reply reply, Optional<T> value) {
             return new SensorFile(
                     SensorRecord.fromMessage(message.getRecord()),
                     message.getEvidenceList().stream()
-                            .map(Evidence::fromMessage)
+                            .map(SensorEvidence::fromMessage)
                             .toList());
         });
     }

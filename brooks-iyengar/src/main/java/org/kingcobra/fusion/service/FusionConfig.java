@@ -18,7 +18,7 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra fusion configuration");
 
     public FusionConfig {
-        checkArgument(Names.isLegal(channel), "expected the name of a channel, got %s", channel);
+        checkArgument(LegalNames.isLegal(channel), "expected the name of a channel, got %s", channel);
         checkArgument(epoch >= FIRST_EPOCH, "expected an epoch from %s, got %s", FIRST_EPOCH, epoch);
         FusionStatus status = rules.check();
         checkArgument(status == FusionStatus.ACCEPTED, "expected legal rules for %s: %s", channel, status);

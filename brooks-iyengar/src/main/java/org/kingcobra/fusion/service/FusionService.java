@@ -19,7 +19,7 @@ import org.kingcobra.fusion.wire.FusionCommand;
  * of the channel should look at. Accuses a sensor ({@link SensorAccused}) of nothing but telling a receiver something else than the order,
  * and of breaking its contract over several rounds.
  *
- * <p>Commands: {@link Channels}, {@link Submitting}, {@link Asking}; what is held against sensors: {@link Observing}.
+ * <p>Commands: {@link Channels}, {@link Readings}, {@link Queries}; what is held against sensors: {@link SensorStatistics}.
  */
 public final class FusionService implements Service {
     /** The most sensors of one channel. */
@@ -32,15 +32,15 @@ public final class FusionService implements Service {
     private final FusionState state;
     private final Channels channels;
     private final Deadlines deadlines;
-    private final Submitting submitting;
-    private final Asking asking;
+    private final Readings readings;
+    private final Queries queries;
 
     public FusionService(StateSpace space) {
         state = new FusionState(space);
         channels = new Channels(state);
         deadlines = new Deadlines(state);
-        submitting = new Submitting(state, deadlines);
-        asking = new Asking(state);
+        readings = new Readings(state, deadlines);
+        queries = new Queries(state);
     }
 
     /** Where the closed rounds of a channel are published. */
@@ -65,12 +65,12 @@ public final class FusionService implements Service {
             case CREATE_CHANNEL -> channels.create(decoded.getCreateChannel(), command, context);
             case RECONFIGURE -> channels.reconfigure(decoded.getReconfigure(), command);
             case DELETE_CHANNEL -> channels.delete(decoded.getDeleteChannel(), command);
-            case SUBMIT_READINGS -> submitting.submit(decoded.getSubmitReadings(), command, context);
-            case SHOW_READING -> submitting.show(decoded.getShowReading(), command, context);
-            case CLOSE_ROUNDS -> asking.close(decoded.getCloseRounds(), command, context);
-            case GET_CHANNEL -> asking.channel(decoded.getGetChannel());
-            case GET_ROUNDS -> asking.rounds(decoded.getGetRounds());
-            case GET_EVIDENCE -> asking.evidence(decoded.getGetEvidence());
+            case SUBMIT_READINGS -> readings.submit(decoded.getSubmitReadings(), command, context);
+            case SHOW_READING -> readings.show(decoded.getShowReading(), command, context);
+            case CLOSE_ROUNDS -> queries.close(decoded.getCloseRounds(), command, context);
+            case GET_CHANNEL -> queries.channel(decoded.getGetChannel());
+            case GET_ROUNDS -> queries.rounds(decoded.getGetRounds());
+            case GET_EVIDENCE -> queries.evidence(decoded.getGetEvidence());
             case COMMAND_NOT_SET -> Reply.malformed("expected one of the commands of FusionCommand");
         };
     }
@@ -97,7 +97,7 @@ public final class FusionService implements Service {
     }
 
     /** The newest evidence of each kind against a sensor, proofs first. */
-    public List<Evidence> evidence(String channel, ClientId sensor) {
+    public List<SensorEvidence> evidence(String channel, ClientId sensor) {
         return state.book.evidence(new SensorKey(channel, sensor));
     }
 

@@ -17,7 +17,11 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.fusion.FusionScratch;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.Deadlines.DeadlineKey;
+import org.kingcobra.fusion.service.Deadlines.RoundDeadline;
 import org.kingcobra.fusion.wire.Configuration;
+import org.kingcobra.fusion.wire.state.ProgressState;
+import org.kingcobra.fusion.wire.state.ReadingKeyState;
 
 /** All that the service remembers: configurations, open rounds, kept results and the evidence book. */
 final class FusionState {
@@ -27,7 +31,7 @@ final class FusionState {
             message -> new Channel(ConfigMessages.fromMessage(message)));
 
     final ReplicatedMap<String, Channel> channels;
-    final ReplicatedMap<RoundKey, OpenRound> rounds;
+    final ReplicatedMap<RoundKey, RoundDeadline> rounds;
     final ReplicatedMap<ReadingKey, KeptReading> readings;
     final ReplicatedMap<DeadlineKey, Long> deadlines;
     final EvidenceBook book;
@@ -41,14 +45,14 @@ final class FusionState {
     /** A workspace; holds nothing between two rounds. */
     final FusionScratch scratch = new FusionScratch(FusionLimits.SENSORS_PER_CHANNEL_MAX);
 
-    private final ReplicatedMap<String, Progress> progress;
+    private final ReplicatedMap<String, ChannelProgress> progress;
     private final ReplicatedMap<RoundKey, KeptRound> results;
     private final ReplicatedCell<Long> lastEpoch;
 
     FusionState(StateSpace state) {
         channels = state.map("channels", Codec.STRING, CHANNEL);
-        progress = state.map("progress", Codec.STRING, Progress.CODEC);
-        rounds = state.map("open-rounds", RoundKey.CODEC, OpenRound.CODEC);
+        progress = state.map("progress", Codec.STRING, ChannelProgress.CODEC);
+        rounds = state.map("open-rounds", RoundKey.CODEC, RoundDeadline.CODEC);
         readings = state.map("open-readings", ReadingKey.CODEC, KeptReading.CODEC);
         deadlines = state.map("deadlines", DeadlineKey.CODEC, Codec.LONG);
         results = state.map("results", RoundKey.CODEC, KeptRound.CODEC);
@@ -107,7 +111,7 @@ final class FusionState {
 
     /** Makes room for rounds from {@code firstRound} on; those below are skipped for ever. */
     void advanceTo(Channel channel, long firstRound) {
-        Progress now = progress.getOrDefault(channel.name(), new Progress(0, 0));
+        ChannelProgress now = progress.getOrDefault(channel.name(), new ChannelProgress(0, 0));
         setProgress(channel, Math.max(now.nextRound(), firstRound), now.keptRounds());
     }
 
@@ -141,11 +145,11 @@ final class FusionState {
         while (results.contains(new RoundKey(channel.name(), next))) {
             next++;
         }
-        progress.put(channel.name(), new Progress(next, kept));
+        progress.put(channel.name(), new ChannelProgress(next, kept));
     }
 
-    private Progress progressOf(Channel channel) {
-        Optional<Progress> found = progress.get(channel.name());
+    private ChannelProgress progressOf(Channel channel) {
+        Optional<ChannelProgress> found = progress.get(channel.name());
         check(found.isPresent(), "%s has no progress", channel.name());
         return found.get();
     }
@@ -158,12 +162,12 @@ final class FusionState {
                 .entrySet()) {
             taken.put(entry.getKey().sensor(), entry.getValue());
         }
-        Optional<OpenRound> round = rounds.get(key);
+        Optional<RoundDeadline> round = rounds.get(key);
         check(
-                taken.size() == round.orElse(OpenRound.NEW).reported(),
+                taken.size() == round.orElse(RoundDeadline.NEW).reported(),
                 "%s readings are kept of %s",
                 taken.size(),
-                round.orElse(OpenRound.NEW));
+                round.orElse(RoundDeadline.NEW));
         taken.keySet().forEach(sensor -> readings.remove(new ReadingKey(key, sensor)));
         round.ifPresent(open -> deadlines.remove(new DeadlineKey(open.dueMicros(), key)));
         rounds.remove(key);
@@ -191,5 +195,39 @@ final class FusionState {
         return map.view()
                 .subMap(new RoundKey(channel.name(), 0), true, new RoundKey(channel.name(), Long.MAX_VALUE), true)
                 .keySet();
+    }
+
+    /**
+     * How far a channel has come.
+     *
+     * @param nextRound the lowest round that is neither closed nor skipped
+     * @param keptRounds how many results of the channel are kept
+     */
+    record ChannelProgress(long nextRound, int keptRounds) {
+        static final Codec<ChannelProgress> CODEC = Codec.message(
+                ProgressState.parser(),
+                progress -> ProgressState.newBuilder()
+                        .setNextRound(progress.nextRound)
+                        .setKeptRounds(progress.keptRounds)
+                        .build(),
+                message -> new ChannelProgress(message.getNextRound(), message.getKeptRounds()));
+    }
+
+    /** A sensor, by index in its channel, in an open round. */
+    record ReadingKey(RoundKey round, int sensor) implements Comparable<ReadingKey> {
+        static final Codec<ReadingKey> CODEC = Codec.message(
+                ReadingKeyState.parser(),
+                key -> ReadingKeyState.newBuilder()
+                        .setChannel(key.round.channel())
+                        .setRound(key.round.round())
+                        .setSensor(key.sensor)
+                        .build(),
+                message -> new ReadingKey(new RoundKey(message.getChannel(), message.getRound()), message.getSensor()));
+
+        @Override
+        public int compareTo(ReadingKey other) {
+            int byRound = round.compareTo(other.round);
+            return byRound != 0 ? byRound : Integer.compare(sensor, other.sensor);
+        }
     }
 }

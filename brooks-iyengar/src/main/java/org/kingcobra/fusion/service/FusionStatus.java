@@ -11,7 +11,7 @@ import org.kingcobra.bft.Statuses;
 
 /**
  * How a fusion command, or one reading or round of it, ended. Refusals of a whole command stand in the order in which they
- * are tested; for single readings see {@link Submitting}. Codes are stable on the wire.
+ * are tested; for single readings see {@link Readings}. Codes are stable on the wire.
  */
 public enum FusionStatus implements Status {
     /** The reading counts, the round was closed, the channel exists. */

@@ -5,15 +5,15 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.fusion.Accused;
-import org.kingcobra.fusion.Estimate;
-import org.kingcobra.fusion.EvidenceClass;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
+import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.Region;
+import org.kingcobra.fusion.SensorFault;
 import org.kingcobra.fusion.service.ClosedRound.Watch;
 import org.kingcobra.fusion.wire.FusionEvidence;
 import org.kingcobra.fusion.wire.FusionOutcome;
@@ -76,7 +76,7 @@ final class RoundMessages {
         for (int i = 0; i < message.getAccusedCount(); i++) {
             FusionEvidence evidence = message.getAccusedClass(i);
             checkArgument(evidence != FusionEvidence.UNRECOGNIZED, "expected a known class of evidence");
-            accused.add(new Accused(message.getAccused(i), EvidenceClass.valueOf(evidence.name())));
+            accused.add(new Accused(message.getAccused(i), SensorFault.valueOf(evidence.name())));
         }
         return accused;
     }

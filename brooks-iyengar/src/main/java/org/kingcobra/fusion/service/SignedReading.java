@@ -24,7 +24,7 @@ public record SignedReading(
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra reading to one receiver 1");
 
     public SignedReading {
-        checkArgument(Names.isLegal(channel), "expected the name of a channel, got %s", channel);
+        checkArgument(LegalNames.isLegal(channel), "expected the name of a channel, got %s", channel);
     }
 
     /**

@@ -23,6 +23,10 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.fusion.service.Deadlines.DeadlineKey;
+import org.kingcobra.fusion.service.Deadlines.RoundDeadline;
+import org.kingcobra.fusion.service.FusionState.ChannelProgress;
+import org.kingcobra.fusion.service.FusionState.ReadingKey;
 
 /** Decoding is total: whatever the bytes, a value or a reason, and a refusal without a trace. */
 class DecodingProperties {
@@ -89,12 +93,12 @@ class DecodingProperties {
                 SensorKey.CODEC,
                 EvidenceBook.Key.CODEC,
                 DeadlineKey.CODEC,
-                Progress.CODEC,
-                OpenRound.CODEC,
+                ChannelProgress.CODEC,
+                RoundDeadline.CODEC,
                 KeptReading.CODEC,
                 KeptRound.CODEC,
                 SignedReading.CODEC,
-                Evidence.CODEC,
+                SensorEvidence.CODEC,
                 SensorRecord.CODEC,
                 ClosedRound.CODEC)) {
             assertDecodesTotally(codec, content);

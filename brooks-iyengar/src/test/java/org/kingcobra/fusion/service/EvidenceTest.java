@@ -204,13 +204,13 @@ class EvidenceTest {
         rounds(0, 3, OFF);
         rig.submitAll(3, GOOD, GOOD, OFF, interval(600, 610));
         rig.close(3L);
-        rounds(4, 4 + Observing.DOUBT_ROUNDS - 1, OFF);
-        assertTrue(rig.watch(3 + Observing.DOUBT_ROUNDS - 1).tauOrWidthIsWrong());
+        rounds(4, 4 + SensorStatistics.DOUBT_ROUNDS - 1, OFF);
+        assertTrue(rig.watch(3 + SensorStatistics.DOUBT_ROUNDS - 1).tauOrWidthIsWrong());
         assertEquals(List.of(), rig.accused);
-        rounds(3 + Observing.DOUBT_ROUNDS, 6 + Observing.DOUBT_ROUNDS, OFF);
-        assertEquals(false, rig.watch(5 + Observing.DOUBT_ROUNDS).tauOrWidthIsWrong());
+        rounds(3 + SensorStatistics.DOUBT_ROUNDS, 6 + SensorStatistics.DOUBT_ROUNDS, OFF);
+        assertEquals(false, rig.watch(5 + SensorStatistics.DOUBT_ROUNDS).tauOrWidthIsWrong());
         assertEquals(List.of(), rig.accused);
-        round(6 + Observing.DOUBT_ROUNDS, OFF);
+        round(6 + SensorStatistics.DOUBT_ROUNDS, OFF);
         assertEquals(1, rig.accused.size());
     }
 
@@ -254,7 +254,7 @@ class EvidenceTest {
         assertEquals(rig.evidence(4), file.evidence());
         assertEquals(
                 List.of(AccusationKind.EQUIVOCATION, AccusationKind.BROKEN_CONTRACT),
-                file.evidence().stream().map(Evidence::kind).toList());
+                file.evidence().stream().map(SensorEvidence::kind).toList());
         assertTrue(rig.execute(OWNER, FusionCommands.getEvidence(ROOM, STRANGER.id()))
                 .is(FusionStatus.UNKNOWN_SENSOR));
         assertTrue(rig.execute(

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.Accused;
 import org.kingcobra.fusion.Estimator;
-import org.kingcobra.fusion.EvidenceClass;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.SensorFault;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /** The fail states of FUSION 11.5 that {@link ChannelsTest} does not refuse at the door. */
@@ -157,7 +157,7 @@ class FailStatesTest {
         rig.submitAll(0, interval(0, 2), interval(3, 5), interval(4, 6));
         Fused fused = (Fused) rig.closed(0);
         assertEquals(new Interval(4, 5), fused.bounds());
-        assertEquals(List.of(new Accused(0, EvidenceClass.DISJOINT_FROM_REGIONS)), fused.accused());
+        assertEquals(List.of(new Accused(0, SensorFault.DISJOINT_FROM_REGIONS)), fused.accused());
         assertEquals(List.of(), rig.accused);
     }
 

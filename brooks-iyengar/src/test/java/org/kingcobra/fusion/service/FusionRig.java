@@ -148,7 +148,7 @@ final class FusionRig {
         return service().record(ROOM, sensor(sensor).id());
     }
 
-    List<Evidence> evidence(int sensor) {
+    List<SensorEvidence> evidence(int sensor) {
         return service().evidence(ROOM, sensor(sensor).id());
     }
 

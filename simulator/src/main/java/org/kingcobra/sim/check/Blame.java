@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.client.ToldAnswers;
+import org.kingcobra.bft.internal.client.ReplyCollector.ReceivedAnswers;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -107,7 +107,7 @@ final class Blame implements Check {
     }
 
     private void owes(long atMicros, Question question, Answers answers, int faulty, long sequence) {
-        if (answers.different.getOrDefault(faulty, 0) < ToldAnswers.ANSWERS_PER_REPLICA_MAX) {
+        if (answers.different.getOrDefault(faulty, 0) < ReceivedAnswers.ANSWERS_PER_REPLICA_MAX) {
             String what = "client " + question.node() + " was told of operation " + question.first()
                     + " what f+1 replicas contradict, by replica " + faulty + ", and does not blame it";
             owed.putIfAbsent(

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.kingcobra.bft.internal.client.InFlight.OutgoingEnvelope;
 import org.kingcobra.bft.model.GroupSize;
 
 /**

@@ -11,6 +11,7 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.client.InFlight.OutgoingEnvelope;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;

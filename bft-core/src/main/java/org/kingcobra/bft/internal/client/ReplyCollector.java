@@ -2,13 +2,26 @@ package org.kingcobra.bft.internal.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.TreeMultimap;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.kingcobra.bft.internal.client.ToldAnswers.Answer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaFault.Kind;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.GroupSize;
@@ -20,16 +33,16 @@ import org.kingcobra.bft.model.GroupSize;
 public final class ReplyCollector {
     private final GroupSize size;
     private final boolean sequenceMatters;
-    private final ToldAnswers answers;
+    private final ReceivedAnswers answers;
     private final Contradictions contradictions;
-    private Optional<Answer> accepted = Optional.empty();
+    private Optional<ReplicaAnswer> accepted = Optional.empty();
     private ByteString parsedLeaf = ByteString.EMPTY;
     private Optional<EnvelopeAnswer> parsed = Optional.empty();
 
     private ReplyCollector(GroupSize size, Function<SignedReply, Decoded<Verified>> verify, boolean sequenceMatters) {
         this.size = size;
         this.sequenceMatters = sequenceMatters;
-        this.answers = new ToldAnswers(verify);
+        this.answers = new ReceivedAnswers(verify);
         this.contradictions = new Contradictions(size, answers);
     }
 
@@ -59,7 +72,7 @@ public final class ReplyCollector {
 
     /** The leaf that f+1 replicas signed. */
     public Optional<ByteString> accepted() {
-        return accepted.map(Answer::leaf);
+        return accepted.map(ReplicaAnswer::leaf);
     }
 
     /** Where it happened, for events. */
@@ -72,7 +85,7 @@ public final class ReplyCollector {
      * Takes one more answer; true if with it f+1 replicas agree for the first time. That all must be asked again is nothing to agree upon.
      */
     public boolean add(int replica, SignedReply reply) {
-        Optional<Answer> news = answers.add(replica, reply);
+        Optional<ReplicaAnswer> news = answers.add(replica, reply);
         if (accepted.isPresent()
                 || news.isEmpty()
                 || !isSupported(news.get(), size.oneCorrect())
@@ -90,16 +103,16 @@ public final class ReplyCollector {
 
     /** Whether every replica has answered. */
     public boolean hasHeardAll() {
-        return answers.countTellers(any -> true) == size.n();
+        return answers.countSenders(any -> true) == size.n();
     }
 
     /** Whether all n replicas answered for good and no f+1 agree. */
     public boolean isHopeless() {
-        return accepted.isEmpty() && hasHeardAll() && answers.countTellers(ReplyCollector::isForGood) == size.n();
+        return accepted.isEmpty() && hasHeardAll() && answers.countSenders(ReplyCollector::isForGood) == size.n();
     }
 
     /** Unless operations found no room: then there may be another answer to come. */
-    private static boolean isForGood(Answer answer) {
+    private static boolean isForGood(ReplicaAnswer answer) {
         return EnvelopeAnswer.parse(answer.leaf())
                 .filter(told -> told.replies().size() < told.told())
                 .isEmpty();
@@ -110,13 +123,241 @@ public final class ReplyCollector {
         return accepted().map(contradictions::find).orElse(List.of());
     }
 
-    private boolean isSupported(Answer answer, int replicas) {
-        Predicate<Answer> agrees = other ->
+    private boolean isSupported(ReplicaAnswer answer, int replicas) {
+        Predicate<ReplicaAnswer> agrees = other ->
                 other.leaf().equals(answer.leaf()) && (!sequenceMatters || other.sequence() == answer.sequence());
-        if (answers.countTellers(agrees) < replicas) {
+        if (answers.countSenders(agrees) < replicas) {
             return false;
         }
         answers.verify(agrees);
-        return answers.countTellers(agrees) >= replicas;
+        return answers.countSenders(agrees) >= replicas;
+    }
+
+    /** What a replica says that a batch came to: equal at one sequence for all correct replicas. */
+    public record Position(long sequence, ByteString chainHead, ByteString root) {}
+
+    /** One answer of one replica. */
+    public record ReplicaAnswer(int replica, SignedReply reply, Position position, boolean verified) {
+        public ByteString leaf() {
+            return reply.getLeaf();
+        }
+
+        public long sequence() {
+            return position.sequence;
+        }
+    }
+
+    /**
+     * Finds, among the answers to one question, those that a correct replica does not give. What f+1 replicas sign of a batch is
+     * true, since one of them is correct. A correct replica may leave a batch out, as it took a state or its answer was lost, and
+     * differ in another where an operation finds no room, has expired or is forgotten; not in what an operation came to.
+     */
+    public static final class Contradictions {
+        /** One answer that others refute. */
+        public record Found(Kind kind, ReplicaAnswer refuted, List<SignedReply> others) {
+            public ReplicaFault fault(OperationId operation, Reply accepted) {
+                return fault(Optional.of(operation), Optional.of(accepted));
+            }
+
+            /** Of an event, which nobody has asked for. */
+            public ReplicaFault fault() {
+                return fault(Optional.empty(), Optional.empty());
+            }
+
+            private ReplicaFault fault(Optional<OperationId> operation, Optional<Reply> accepted) {
+                List<ByteString> contradictedBy =
+                        others.stream().map(SignedReply::toByteString).toList();
+                return new ReplicaFault(
+                        kind, refuted.replica(), operation, refuted.reply().toByteString(), contradictedBy, accepted);
+            }
+        }
+
+        private final GroupSize size;
+        private final ReceivedAnswers answers;
+        private final TreeMultimap<Kind, Integer> reported = TreeMultimap.create();
+
+        Contradictions(GroupSize size, ReceivedAnswers answers) {
+            this.size = size;
+            this.answers = answers;
+        }
+
+        /** What was not found before; each replica once for each kind. */
+        List<Found> find(ByteString accepted) {
+            List<Found> found = new ArrayList<>();
+            if (answers.areAtOnePosition()) {
+                return found; // no signature needs to be checked where all tell the same
+            }
+            List<Position> truths = answers.stream()
+                    .map(ReplicaAnswer::sequence)
+                    .filter(sequence -> sequence != SignedReplies.NO_BATCH)
+                    .distinct()
+                    .toList()
+                    .stream()
+                    .flatMap(sequence -> attested(sequence).stream())
+                    .toList();
+            truths.forEach(truth -> found.addAll(refuted(Kind.CONTRADICTS_ITS_BATCH, truth, accepted)));
+            truths.forEach(truth -> found.addAll(refuted(Kind.LEFT_OUT_A_BATCH, truth, accepted)));
+            return found;
+        }
+
+        /** What f+1 replicas sign of a batch; empty while nobody can tell who is right. */
+        private Optional<Position> attested(long sequence) {
+            if (answers.countSenders(answer -> answer.sequence() == sequence) < size.oneCorrect()) {
+                return Optional.empty();
+            }
+            answers.verify(answer -> answer.sequence() == sequence);
+            List<Position> supported = answers.stream()
+                    .map(ReplicaAnswer::position)
+                    .filter(position -> position.sequence() == sequence)
+                    .distinct()
+                    .filter(position -> senders(position).size() >= size.oneCorrect())
+                    .toList();
+            return supported.size() == 1 ? Optional.of(supported.get(0)) : Optional.empty();
+        }
+
+        private List<Found> refuted(Kind kind, Position truth, ByteString accepted) {
+            List<SignedReply> others = answers.stream()
+                    .filter(answer -> answer.position().equals(truth))
+                    .map(ReplicaAnswer::reply)
+                    .toList();
+            answers.verify(answer -> isRefuted(kind, answer, truth, accepted));
+            return answers.stream()
+                    .filter(answer -> isRefuted(kind, answer, truth, accepted))
+                    .filter(answer -> reported.put(kind, answer.replica()))
+                    .map(answer -> new Found(kind, answer, others))
+                    .toList();
+        }
+
+        private boolean isRefuted(Kind kind, ReplicaAnswer answer, Position truth, ByteString accepted) {
+            if (answer.sequence() == SignedReplies.NO_BATCH) {
+                return false; // a memory depends on when it is asked
+            }
+            return kind == Kind.CONTRADICTS_ITS_BATCH
+                    ? answer.sequence() == truth.sequence()
+                            && !answer.position().equals(truth)
+                    : contradicts(answer.leaf(), accepted) && leavesOut(answer, truth);
+        }
+
+        /** Events, and what is no answer at all, differ or do not. */
+        private static boolean contradicts(ByteString told, ByteString accepted) {
+            if (told.equals(accepted)) {
+                return false;
+            }
+            Optional<EnvelopeAnswer> truth = EnvelopeAnswer.parse(accepted);
+            Optional<EnvelopeAnswer> answer = EnvelopeAnswer.parse(told);
+            boolean areAnswers = truth.isPresent() && answer.isPresent();
+            return !areAnswers || answer.get().contradicts(truth.get());
+        }
+
+        /** It tells of a later batch and not of the true one, or of an earlier one that f+1 senders of the true one left out. */
+        private boolean leavesOut(ReplicaAnswer answer, Position truth) {
+            if (answer.sequence() > truth.sequence()) {
+                return !answers.senders(other -> other.sequence() == truth.sequence())
+                        .contains(answer.replica());
+            }
+            Set<Integer> silent = senders(truth);
+            silent.removeAll(answers.senders(other -> other.sequence() == answer.sequence()));
+            return answer.sequence() < truth.sequence() && silent.size() >= size.oneCorrect();
+        }
+
+        private Set<Integer> senders(Position position) {
+            return answers.senders(answer -> answer.position().equals(position));
+        }
+    }
+
+    /** What each replica told in answer to one question, in the order in which it told it. Signatures are checked when asked for. */
+    public static final class ReceivedAnswers {
+        /**
+         * Different answers that are kept of one replica: a correct one gives one a time that its envelope is ordered, and the last one for
+         * good.
+         */
+        public static final int ANSWERS_PER_REPLICA_MAX = 8;
+
+        private final Function<SignedReply, Decoded<Verified>> verify;
+        private final Map<Integer, List<ReplicaAnswer>> byReplica = new TreeMap<>();
+
+        ReceivedAnswers(Function<SignedReply, Decoded<Verified>> verify) {
+            this.verify = verify;
+        }
+
+        /**
+         * The answer, if the replica has not told it before. The same under another signature is another answer: one of them may be damaged,
+         * or be signed badly to hide the other. Whoever tells too much has its first answer forgotten for it.
+         */
+        Optional<ReplicaAnswer> add(int replica, SignedReply reply) {
+            List<ReplicaAnswer> own = byReplica.computeIfAbsent(replica, unused -> new ArrayList<>());
+            Optional<ReplicaAnswer> answer =
+                    read(replica, reply).filter(news -> !holds(own, told -> told.reply.equals(news.reply)));
+            if (answer.isPresent() && own.size() == ANSWERS_PER_REPLICA_MAX) {
+                own.remove(0);
+            }
+            answer.ifPresent(own::add);
+            return answer;
+        }
+
+        private static Optional<ReplicaAnswer> read(int replica, SignedReply reply) {
+            try {
+                Attestation told = Attestation.parseFrom(reply.getAttestation());
+                Position position = new Position(told.getSequence(), told.getChainHead(), told.getRoot());
+                return Optional.of(new ReplicaAnswer(replica, reply, position, false));
+            } catch (InvalidProtocolBufferException e) {
+                return Optional.empty(); // not an answer at all
+            }
+        }
+
+        Stream<ReplicaAnswer> stream() {
+            return byReplica.values().stream().flatMap(List::stream);
+        }
+
+        /** The replicas that told such an answer. */
+        Set<Integer> senders(Predicate<ReplicaAnswer> which) {
+            return stream().filter(which).map(ReplicaAnswer::replica).collect(Collectors.toSet());
+        }
+
+        /** How many replicas told such an answer. */
+        int countSenders(Predicate<ReplicaAnswer> which) {
+            int count = 0;
+            for (List<ReplicaAnswer> own : byReplica.values()) {
+                count += holds(own, which) ? 1 : 0;
+            }
+            return count;
+        }
+
+        private static boolean holds(List<ReplicaAnswer> own, Predicate<ReplicaAnswer> which) {
+            for (ReplicaAnswer answer : own) {
+                if (which.test(answer)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Whether all tell of one batch, and the same of it. */
+        boolean areAtOnePosition() {
+            for (List<ReplicaAnswer> own : byReplica.values()) {
+                if (!own.isEmpty()) {
+                    Position first = own.get(0).position;
+                    return countSenders(answer -> !answer.position.equals(first)) == 0;
+                }
+            }
+            return true;
+        }
+
+        /** Checks the signatures that were not checked before; what is not signed by its replica was never said. */
+        void verify(Predicate<ReplicaAnswer> which) {
+            for (List<ReplicaAnswer> own : byReplica.values()) {
+                own.replaceAll(answer -> answer.verified || !which.test(answer) || !isSigned(answer)
+                        ? answer
+                        : new ReplicaAnswer(answer.replica, answer.reply, answer.position, true));
+                own.removeIf(answer -> which.test(answer) && !answer.verified);
+            }
+        }
+
+        private boolean isSigned(ReplicaAnswer answer) {
+            return verify.apply(answer.reply)
+                    .toOptional()
+                    .filter(signed -> signed.replica() == answer.replica)
+                    .isPresent();
+        }
     }
 }

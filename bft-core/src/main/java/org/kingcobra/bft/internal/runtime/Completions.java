@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ObjIntConsumer;
@@ -15,6 +16,8 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 
 /**
  * Tells the callers of one client what became of their operations: in order, on a thread on which callbacks may block. Where one does,
@@ -195,5 +198,33 @@ final class Completions {
         }
         running = next != null;
         return next;
+    }
+
+    /**
+     * Who waits for an operation.
+     *
+     * @param bytes what the operation takes of its group's {@link Room}
+     * @param blocking whether a thread waits, so that the future has no callbacks and can be completed by anybody
+     */
+    record Awaited(CompletableFuture<Reply> reply, long bytes, boolean blocking) {
+        /** What an operation takes in memory beside its payload, rounded up: its future and some callbacks among it. */
+        private static final long OVERHEAD_BYTES = 256;
+
+        static Awaited of(RequestedOperation operation, boolean blocking) {
+            long bytes = OVERHEAD_BYTES + operation.payload().size();
+            return new Awaited(new CompletableFuture<>(), bytes, blocking);
+        }
+
+        /** Waits, and throws what a client is told rather than a wrapping of it. */
+        static Reply await(CompletableFuture<Reply> reply) throws InterruptedException {
+            try {
+                return reply.get();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof ClientException told) {
+                    throw told;
+                }
+                throw new IllegalStateException("expected a ClientException", e);
+            }
+        }
     }
 }

@@ -2,8 +2,10 @@ package org.kingcobra.bft.internal.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,11 +17,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
@@ -32,7 +36,10 @@ import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
 import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.runtime.Completions.Awaited;
+import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.HeapShares.PayloadLimit;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -319,6 +326,60 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
             ended.countDown();
         } else if (!workers.isCalling()) { // a callback would wait for its own end
             Uninterruptibles.awaitUninterruptibly(ended);
+        }
+    }
+
+    /** Which replicas of a group have stopped and why, and who wants to know. */
+    static final class Stops {
+        private final int replicas;
+        private final int tolerated;
+        private final Executor threads;
+        private final List<ReplicaStop> stops = new ArrayList<>();
+        private final List<Consumer<ReplicaStop>> listeners = new ArrayList<>();
+
+        /**
+         * @param tolerated how many may stop while the group goes on
+         * @param threads where listeners are called
+         */
+        Stops(int replicas, int tolerated, Executor threads) {
+            this.replicas = replicas;
+            this.tolerated = tolerated;
+            this.threads = threads;
+        }
+
+        synchronized void listen(Consumer<ReplicaStop> listener) {
+            Executor inOrder = MoreExecutors.newSequentialExecutor(threads);
+            Consumer<ReplicaStop> call = stop -> inOrder.execute(() -> Workers.guarded(() -> listener.accept(stop)));
+            stops.forEach(call);
+            listeners.add(call);
+        }
+
+        /** A replica runs no more; true if it is news. */
+        synchronized boolean add(int replica, String reason) {
+            if (stops.stream().anyMatch(known -> known.replica() == replica)) {
+                return false;
+            }
+            ReplicaStop stop = new ReplicaStop(replica, reason, stops.size() >= tolerated);
+            stops.add(stop);
+            listeners.forEach(listener -> listener.accept(stop));
+            return true;
+        }
+
+        /** A replica runs again. */
+        synchronized void remove(int replica) {
+            stops.removeIf(stop -> stop.replica() == replica);
+        }
+
+        synchronized boolean isGroupStopped() {
+            return stops.size() > tolerated;
+        }
+
+        synchronized GroupStoppedException reason() {
+            String each = stops.stream()
+                    .map(stop -> "replica " + stop.replica() + ": " + stop.reason())
+                    .collect(Collectors.joining("; "));
+            return new GroupStoppedException("the group has stopped for good: " + (replicas - stops.size()) + " of its "
+                    + replicas + " replicas run, and it needs " + (replicas - tolerated) + " (" + each + ")");
         }
     }
 }

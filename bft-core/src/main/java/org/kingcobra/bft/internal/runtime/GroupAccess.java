@@ -6,6 +6,8 @@ import java.util.concurrent.Executor;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Genesis;
 
 /** What a client needs of its group. */
@@ -57,4 +59,13 @@ interface GroupAccess {
 
     /** What replicas have proved of each other. */
     List<ReplicaFault> reported();
+
+    /** Where a replica's signed answers go. Called on the replica's thread: must not block. */
+    @FunctionalInterface
+    interface ReplySink {
+        void receive(int replica, SignedReply reply);
+
+        /** Only clients get notices; subscriptions do not. */
+        default void notice(int replica, Notice notice) {}
+    }
 }

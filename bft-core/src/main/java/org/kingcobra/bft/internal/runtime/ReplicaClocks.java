@@ -12,6 +12,7 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
@@ -66,5 +69,31 @@ final class ReplicaDisk {
 
     void close() {
         files.ifPresent(FileStorage::close);
+    }
+
+    /** Files that are gone when the process ends: of a replica without a folder. It survives a crash of the replica alone. */
+    static final class MemoryStorage implements Storage {
+        private final TreeMap<String, ByteString> files = new TreeMap<>();
+
+        @Override
+        public Outcome append(String file, ByteString bytes) {
+            files.merge(file, bytes, ByteString::concat);
+            return Outcome.WRITTEN;
+        }
+
+        @Override
+        public void delete(String file) {
+            files.remove(file);
+        }
+
+        @Override
+        public SortedSet<String> files() {
+            return new TreeSet<>(files.keySet());
+        }
+
+        @Override
+        public ByteString read(String file) {
+            return files.getOrDefault(file, ByteString.EMPTY);
+        }
     }
 }

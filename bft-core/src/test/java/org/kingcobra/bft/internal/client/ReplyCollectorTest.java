@@ -14,6 +14,8 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.client.ReplyCollector.Contradictions;
+import org.kingcobra.bft.internal.client.ReplyCollector.ReceivedAnswers;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 class ReplyCollectorTest {
@@ -70,7 +72,7 @@ class ReplyCollectorTest {
         assertEquals(
                 List.of(3),
                 replies.contradictions().stream()
-                        .map(found -> found.lie().replica())
+                        .map(found -> found.refuted().replica())
                         .toList());
     }
 
@@ -97,8 +99,8 @@ class ReplyCollectorTest {
         replies.add(1, others.get(1));
         Contradictions.Found found = replies.contradictions().get(0);
         assertEquals(ReplicaFault.Kind.CONTRADICTS_ITS_BATCH, found.kind());
-        assertEquals(3, found.lie().replica());
-        assertEquals(evidence, found.lie().reply());
+        assertEquals(3, found.refuted().replica());
+        assertEquals(evidence, found.refuted().reply());
         assertEquals(others, found.others());
         replies.add(2, signed(2, 1, TRUTH));
         assertEquals(List.of(), replies.contradictions());
@@ -110,7 +112,7 @@ class ReplyCollectorTest {
         replies.add(1, signed(1, 1, TRUTH));
         assertEquals(List.of(), replies.contradictions());
         replies.add(2, signed(2, 1, LIE));
-        assertEquals(2, replies.contradictions().get(0).lie().replica());
+        assertEquals(2, replies.contradictions().get(0).refuted().replica());
     }
 
     @Test
@@ -130,7 +132,7 @@ class ReplyCollectorTest {
             collector.add(1, signed(1, 5, TRUTH));
             Contradictions.Found found = collector.contradictions().get(0);
             assertEquals(ReplicaFault.Kind.LEFT_OUT_A_BATCH, found.kind());
-            assertEquals(3, found.lie().replica());
+            assertEquals(3, found.refuted().replica());
             assertEquals(List.of(), collector.contradictions());
         }
     }
@@ -205,7 +207,7 @@ class ReplyCollectorTest {
         replies.add(0, signed(0, 7, expired));
         assertEquals(List.of(), replies.contradictions());
         replies.add(1, signed(1, 7, expired));
-        assertEquals(3, replies.contradictions().get(0).lie().replica());
+        assertEquals(3, replies.contradictions().get(0).refuted().replica());
     }
 
     @Test
@@ -221,7 +223,7 @@ class ReplyCollectorTest {
     @Test
     void ofAReplicaThatKeepsChangingItsAnswerTheLastOnesCount() {
         replies.add(0, signed(0, 1, LIE));
-        for (int i = 1; i < ToldAnswers.ANSWERS_PER_REPLICA_MAX; i++) {
+        for (int i = 1; i < ReceivedAnswers.ANSWERS_PER_REPLICA_MAX; i++) {
             replies.add(0, signed(0, i, ByteString.copyFromUtf8("answer " + i)));
         }
         replies.add(0, signed(0, 9, TRUTH));

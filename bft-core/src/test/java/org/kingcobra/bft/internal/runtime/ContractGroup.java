@@ -18,6 +18,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
 

@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
 

@@ -15,6 +15,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.model.Identity;
 
 /** What a client notes of replicas that answer wrongly. */

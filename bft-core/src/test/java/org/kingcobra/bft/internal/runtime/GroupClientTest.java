@@ -26,6 +26,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 

@@ -18,6 +18,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.model.Identity;
 
 /** Unanswered operations are bounded in bytes: who submits more than there is room for waits. */

@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 
 class TopicSubscriptionTest {
     private final FakeGroup group = new FakeGroup();

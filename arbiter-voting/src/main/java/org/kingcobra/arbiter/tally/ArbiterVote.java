@@ -1,7 +1,7 @@
 package org.kingcobra.arbiter.tally;
 
 /** What one arbiter finds. */
-public enum Vote {
+public enum ArbiterVote {
     GUILTY,
     /** The evidence carries neither a conviction nor an acquittal. */
     INSUFFICIENT,

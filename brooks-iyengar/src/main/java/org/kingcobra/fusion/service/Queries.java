@@ -17,12 +17,12 @@ import org.kingcobra.fusion.wire.Round;
 import org.kingcobra.fusion.wire.RoundsReply;
 
 /** Answers about channels, rounds and evidence, and the owner's command to close rounds. */
-final class Asking {
+final class Queries {
     static final String ROUNDS_EXPECTED = "1 to " + ROUNDS_PER_COMMAND_MAX + " rounds";
 
     private final FusionState state;
 
-    Asking(FusionState state) {
+    Queries(FusionState state) {
         this.state = state;
     }
 
@@ -40,7 +40,7 @@ final class Asking {
         }
         Channel channel = state.channels.get(rounds.getChannel()).orElseThrow();
         state.places.use(channel.name(), command.agreedTimeMicros());
-        Closing closing = new Closing(state, channel, context);
+        Rounds closing = new Rounds(state, channel, context);
         RoundsReply.Builder reply = RoundsReply.newBuilder();
         FusionStatus gravest = FusionStatus.ACCEPTED;
         for (long round : rounds.getRoundList()) {

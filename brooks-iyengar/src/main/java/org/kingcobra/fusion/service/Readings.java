@@ -12,6 +12,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.FusionState.ReadingKey;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 import org.kingcobra.fusion.wire.CountedReading;
 import org.kingcobra.fusion.wire.ShowReading;
@@ -23,7 +24,7 @@ import org.kingcobra.fusion.wire.SubmitReply;
  * sensor: a program that starts anew may measure again, and nobody was deceived. A receiver who was told something else than the order
  * was deceived, and {@link #show} is for that receiver.
  */
-final class Submitting {
+final class Readings {
     static final String EXPECTED = "1 to " + ROUNDS_PER_COMMAND_MAX
             + " readings in columns of equal length, and the digest of the rules in " + Digest.BYTES + " bytes";
     static final String READING_EXPECTED = "a reading that a sensor signed to a receiver";
@@ -34,7 +35,7 @@ final class Submitting {
     private final FusionState state;
     private final Deadlines deadlines;
 
-    Submitting(FusionState state, Deadlines deadlines) {
+    Readings(FusionState state, Deadlines deadlines) {
         this.state = state;
         this.deadlines = deadlines;
     }
@@ -80,7 +81,7 @@ final class Submitting {
                     .ifPresent(counted -> statuses.setCounted(
                             CountedReading.newBuilder().setLo(counted.lo()).setHi(counted.hi())));
         }
-        Closing closing = new Closing(state, channel, context);
+        Rounds closing = new Rounds(state, channel, context);
         rounds.forEach(closing::closeIfComplete);
         closing.end();
         return new Reply(effective, gravest.code(), statuses.build().toByteString());

@@ -3,7 +3,7 @@ package org.kingcobra.arbiter;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.function.Function;
-import org.kingcobra.arbiter.Chamber.Turn;
+import org.kingcobra.arbiter.ArbiterContext.Turn;
 import org.kingcobra.arbiter.Sentences.Sentence;
 import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.arbiter.wire.LiftSentence;
@@ -13,16 +13,16 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 
 /** Keeps the roll and lifts sentences for the authority, and lets anybody read what is on file. */
-final class Clerk {
+final class ArbiterRoll {
     /** Cases on one page of the docket. */
     static final int PAGE_CASES_MAX = 64;
 
-    private final Chamber chamber;
+    private final ArbiterContext arbiters;
     private final ArbiterState state;
 
-    Clerk(Chamber chamber) {
-        this.chamber = chamber;
-        state = chamber.state();
+    ArbiterRoll(ArbiterContext arbiters) {
+        this.arbiters = arbiters;
+        state = arbiters.state();
     }
 
     Reply enrol(ByteString key, Turn turn) {
@@ -105,7 +105,7 @@ final class Clerk {
         if (key.size() != ClientId.BYTES) {
             return Reply.malformed("expected a public key of 32 bytes, got " + key.size());
         }
-        return turn.client().equals(chamber.rules().authority())
+        return turn.client().equals(arbiters.rules().authority())
                 ? action.apply(new ClientId(key))
                 : Reply.refused(ArbiterStatus.NOT_THE_AUTHORITY);
     }

@@ -1,7 +1,7 @@
 package org.kingcobra.arbiter;
 
 /** How far a case that goes to a panel has come. Each stage ends at its deadline, the later ones as soon as nobody is awaited. */
-public enum Stage {
+public enum CaseStage {
     /** The parties bring evidence. */
     GATHERING,
     /** Arbiters commit to their contributions to the lottery. */

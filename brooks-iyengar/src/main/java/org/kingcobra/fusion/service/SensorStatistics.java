@@ -28,7 +28,7 @@ import org.kingcobra.fusion.service.SensorRecord.Counts;
  * <p>A round on which those who reported do not agree proves that more than tau sensors are off. Then nothing speaks against any of them,
  * and the tests start anew after {@link #DOUBT_ROUNDS} rounds without such a proof.
  */
-final class Observing {
+final class SensorStatistics {
     /** As many as an honest sensor needs to be acquitted. */
     static final int DOUBT_ROUNDS = 45;
 
@@ -42,7 +42,7 @@ final class Observing {
     private final SortedMap<Integer, ContractEvidence> accused = new TreeMap<>();
     private long doubt;
 
-    Observing(FusionState state, Channel channel) {
+    SensorStatistics(FusionState state, Channel channel) {
         this.state = state;
         this.doubt = state.doubts.getOrDefault(channel.name(), 0L);
         this.book = state.book;

@@ -24,7 +24,7 @@ import org.kingcobra.fusion.service.SensorRecord.Counts;
 import org.kingcobra.fusion.wire.FusionCommand;
 import org.kingcobra.fusion.wire.SubmitReadings;
 
-class SubmittingTest {
+class ReadingsTest {
     private final FusionRig rig = FusionRig.of(4, 1);
 
     private void assertRejectedWithoutTrace(FusionStatus expected, Digest before, Reply reply) {

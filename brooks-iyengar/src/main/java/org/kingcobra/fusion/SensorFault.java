@@ -1,7 +1,7 @@
 package org.kingcobra.fusion;
 
 /** The ladder of evidence against a sensor, strongest first (FUSION 7). There is never one "bad" flag. */
-public enum EvidenceClass {
+public enum SensorFault {
     /** Two different signed readings for one round: a proof whatever tau is. */
     EQUIVOCATION,
     /** A signed reading that breaks the channel's rules: a proof whatever tau is. */
@@ -21,7 +21,7 @@ public enum EvidenceClass {
     }
 
     /** What the class counts as when sanctions are decided: a claim that rests on tau is no more than statistical. */
-    public EvidenceClass forSanction() {
+    public SensorFault forSanction() {
         return this == DISJOINT_FROM_REGIONS ? STATISTICAL : this;
     }
 }

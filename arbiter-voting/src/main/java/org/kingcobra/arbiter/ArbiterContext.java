@@ -5,7 +5,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
 
 /** What every part of the service works with. */
-record Chamber(ArbiterRules rules, ArbiterState state, Examiner examiner, Neighbours neighbours) {
+record ArbiterContext(ArbiterRules rules, ArbiterState state, Examiner examiner, Neighbours neighbours) {
     /** Bytes that are hashed, decoded or answered in one step of work. */
     static final int BYTES_PER_STEP = 4;
 

@@ -13,13 +13,13 @@ import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.SensorReport;
 
 /** The rounds of one channel that one command closes, by order of the owner, because they are complete, or because they are due. */
-final class Closing {
+final class Rounds {
     private final FusionState state;
     private final Channel channel;
     private final Context context;
-    private Optional<Observing> observing = Optional.empty();
+    private Optional<SensorStatistics> observing = Optional.empty();
 
-    Closing(FusionState state, Channel channel, Context context) {
+    Rounds(FusionState state, Channel channel, Context context) {
         this.state = state;
         this.channel = channel;
         this.context = context;
@@ -41,7 +41,7 @@ final class Closing {
         check(state.statusOf(channel, round) == FusionStatus.ACCEPTED, "%s is not open", key);
         state.work.spend(FusionLimits.roundSteps(channel.sensorCount()));
         if (observing.isEmpty()) {
-            observing = Optional.of(new Observing(state, channel));
+            observing = Optional.of(new SensorStatistics(state, channel));
         }
         NavigableMap<Integer, KeptReading> readings = state.takeReadings(channel, key);
         List<SensorReport> reports =

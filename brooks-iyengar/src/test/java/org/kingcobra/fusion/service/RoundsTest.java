@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.fusion.Estimate;
 import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Outcome;
@@ -26,7 +26,7 @@ import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionAnswer.RoundAnswer;
 
-class ClosingTest {
+class RoundsTest {
     private static final long SECOND_MICROS = 1_000_000;
 
     @Test

@@ -23,7 +23,7 @@ import org.kingcobra.mac.wire.SupplyReply;
 import org.kingcobra.mac.wire.TrailQuery;
 
 /** Ordered questions: their answers are as binding as any reply. They change nothing. */
-final class Queries {
+final class LedgerQueries {
     /** Coins or participants that one question may name. */
     static final int ASKED_MAX = 8_192;
     /** Coins that one question about holdings passes at most: some 2 ms. */
@@ -48,7 +48,7 @@ final class Queries {
     private final Escrows escrows;
     private final StateRootProofs openings;
 
-    Queries(LedgerState state, Escrows escrows, StateRootProofs openings) {
+    LedgerQueries(LedgerState state, Escrows escrows, StateRootProofs openings) {
         this.state = state;
         this.escrows = escrows;
         this.openings = openings;

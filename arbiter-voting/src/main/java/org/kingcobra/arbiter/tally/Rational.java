@@ -5,13 +5,13 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.math.BigInteger;
 
 /** An exact fraction in lowest terms: probabilities that decide are never rounded on the way. */
-public record Ratio(BigInteger numerator, BigInteger denominator) implements Comparable<Ratio> {
-    public static final Ratio ZERO = of(0, 1);
-    public static final Ratio ONE = of(1, 1);
+public record Rational(BigInteger numerator, BigInteger denominator) implements Comparable<Rational> {
+    public static final Rational ZERO = of(0, 1);
+    public static final Rational ONE = of(1, 1);
 
     private static final long PER_MILLE = 1_000;
 
-    public Ratio {
+    public Rational {
         checkArgument(denominator.signum() != 0, "expected a denominator other than 0");
         BigInteger common = numerator.gcd(denominator);
         BigInteger divisor = denominator.signum() < 0 ? common.negate() : common;
@@ -19,38 +19,38 @@ public record Ratio(BigInteger numerator, BigInteger denominator) implements Com
         denominator = denominator.divide(divisor);
     }
 
-    public static Ratio of(long numerator, long denominator) {
-        return new Ratio(BigInteger.valueOf(numerator), BigInteger.valueOf(denominator));
+    public static Rational of(long numerator, long denominator) {
+        return new Rational(BigInteger.valueOf(numerator), BigInteger.valueOf(denominator));
     }
 
-    public static Ratio perMille(int thousandths) {
+    public static Rational perMille(int thousandths) {
         return of(thousandths, PER_MILLE);
     }
 
-    public Ratio plus(Ratio other) {
-        return new Ratio(
+    public Rational plus(Rational other) {
+        return new Rational(
                 numerator.multiply(other.denominator).add(other.numerator.multiply(denominator)),
                 denominator.multiply(other.denominator));
     }
 
-    public Ratio minus(Ratio other) {
-        return plus(new Ratio(other.numerator.negate(), other.denominator));
+    public Rational minus(Rational other) {
+        return plus(new Rational(other.numerator.negate(), other.denominator));
     }
 
-    public Ratio times(Ratio other) {
-        return new Ratio(numerator.multiply(other.numerator), denominator.multiply(other.denominator));
+    public Rational times(Rational other) {
+        return new Rational(numerator.multiply(other.numerator), denominator.multiply(other.denominator));
     }
 
-    public Ratio dividedBy(Ratio other) {
-        return new Ratio(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
+    public Rational dividedBy(Rational other) {
+        return new Rational(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
     }
 
-    public Ratio power(int exponent) {
-        return new Ratio(numerator.pow(exponent), denominator.pow(exponent));
+    public Rational power(int exponent) {
+        return new Rational(numerator.pow(exponent), denominator.pow(exponent));
     }
 
     /** One minus this: the probability of the contrary. */
-    public Ratio complement() {
+    public Rational complement() {
         return ONE.minus(this);
     }
 
@@ -65,7 +65,7 @@ public record Ratio(BigInteger numerator, BigInteger denominator) implements Com
     }
 
     @Override
-    public int compareTo(Ratio other) {
+    public int compareTo(Rational other) {
         return numerator.multiply(other.denominator).compareTo(other.numerator.multiply(denominator));
     }
 

@@ -8,9 +8,9 @@ import org.kingcobra.bft.state.Codec;
  *
  * @param bytes an encoded {@link EquivocationProof} or {@link ContractEvidence}, as the kind says
  */
-public record Evidence(AccusationKind kind, long round, ByteString bytes) {
-    static final Codec<Evidence> CODEC =
-            Codec.message(org.kingcobra.fusion.wire.Evidence.parser(), Evidence::toMessage, Evidence::fromMessage);
+public record SensorEvidence(AccusationKind kind, long round, ByteString bytes) {
+    static final Codec<SensorEvidence> CODEC = Codec.message(
+            org.kingcobra.fusion.wire.Evidence.parser(), SensorEvidence::toMessage, SensorEvidence::fromMessage);
 
     org.kingcobra.fusion.wire.Evidence toMessage() {
         return org.kingcobra.fusion.wire.Evidence.newBuilder()
@@ -20,7 +20,8 @@ public record Evidence(AccusationKind kind, long round, ByteString bytes) {
                 .build();
     }
 
-    static Evidence fromMessage(org.kingcobra.fusion.wire.Evidence message) {
-        return new Evidence(AccusationKind.fromMessage(message.getKind()), message.getRound(), message.getEvidence());
+    static SensorEvidence fromMessage(org.kingcobra.fusion.wire.Evidence message) {
+        return new SensorEvidence(
+                AccusationKind.fromMessage(message.getKind()), message.getRound(), message.getEvidence());
     }
 }
