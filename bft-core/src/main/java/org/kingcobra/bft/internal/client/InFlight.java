@@ -1,18 +1,21 @@
 package org.kingcobra.bft.internal.client;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -46,7 +49,19 @@ final class InFlight<C> {
     private final TreeMap<Long, OutgoingEnvelope<C>> awaited = new TreeMap<>();
     private final TreeMap<Long, Answered> answered = new TreeMap<>();
 
+    /** How many of the awaited envelopes are not given up. */
+    private int inFlight;
+
+    /** Gives up an envelope in flight if it has waited too long. */
+    boolean takeTimeout(OutgoingEnvelope<C> envelope, long nowMicros, long timeoutMicros) {
+        boolean isOverdue = envelope.takeTimeout(nowMicros, timeoutMicros);
+        inFlight -= isOverdue ? 1 : 0;
+        return isOverdue;
+    }
+
+    /** A new envelope is in flight, or one that was given up is in flight again. */
     void put(OutgoingEnvelope<C> envelope) {
+        inFlight++;
         awaited.put(envelope.firstOperation(), envelope);
     }
 
@@ -68,17 +83,17 @@ final class InFlight<C> {
 
     /** When one is to be repeated or given up. */
     long nextWakeMicros(long timeoutMicros) {
-        return awaited.values().stream()
-                .filter(envelope -> !envelope.isOverdue())
-                .mapToLong(envelope -> Math.min(envelope.nextRetryMicros(), envelope.sentMicros() + timeoutMicros))
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long next = Long.MAX_VALUE;
+        for (OutgoingEnvelope<C> envelope : awaited.values()) {
+            if (!envelope.isOverdue()) {
+                next = Math.min(next, Math.min(envelope.nextRetryMicros(), envelope.sentMicros() + timeoutMicros));
+            }
+        }
+        return next;
     }
 
     int inFlight() {
-        return (int) awaited.values().stream()
-                .filter(envelope -> !envelope.isOverdue())
-                .count();
+        return inFlight;
     }
 
     /**
@@ -125,22 +140,33 @@ final class InFlight<C> {
                 .findFirst();
     }
 
-    void finish(OutgoingEnvelope<C> envelope, List<Reply> replies) {
-        boolean mayBeAskedFor =
-                envelope.isAbandoned() || replies.stream().anyMatch(reply -> reply.is(HostStatus.EXPIRED));
+    void finish(OutgoingEnvelope<C> envelope, List<Reply> replies, boolean hasExpired) {
+        boolean mayBeAskedFor = envelope.isAbandoned() || hasExpired;
+        inFlight -= envelope.isOverdue() ? 0 : 1;
         awaited.remove(envelope.firstOperation());
         answered.put(envelope.firstOperation(), new Answered(envelope.collector(), replies, mayBeAskedFor));
     }
 
     /** What the answers to an envelope prove, or make likely, and did not before. */
     List<ReplicaFault> faults(OperationId firstOperation) {
-        return answered(firstOperation.number())
-                .filter(answer -> !answer.replies().isEmpty())
-                .map(answer -> answer.collector().contradictions().stream()
-                        .map(found ->
-                                found.fault(firstOperation, answer.replies().get(0)))
-                        .toList())
-                .orElse(List.of());
+        Answered answer = answered.get(firstOperation.number());
+        if (answer == null || answer.replies().isEmpty()) {
+            return List.of();
+        }
+        return Lists.transform(
+                answer.collector().contradictions(),
+                found -> found.fault(firstOperation, answer.replies().get(0)));
+    }
+
+    /** Parses a leaf, unless another replica has sent the same one for the same envelope. */
+    Optional<EnvelopeAnswer> parse(ByteString leaf) {
+        long first = EnvelopeAnswer.guessFirstOperation(leaf);
+        OutgoingEnvelope<C> envelope = awaited.get(first);
+        if (envelope != null) {
+            return envelope.collector().parse(leaf);
+        }
+        Answered late = answered.get(first);
+        return late == null ? EnvelopeAnswer.parse(leaf) : late.collector().parse(leaf);
     }
 
     /** Forgets an envelope of which nothing more can be learned. */
@@ -187,6 +213,127 @@ final class InFlight<C> {
                 .forEach(envelope ->
                         envelope.operations().stream().map(Asked::caller).forEach(all::add));
         awaited.clear();
+        inFlight = 0;
         return all;
+    }
+
+    /** Operations on their way in one signed envelope, who waits for them, and what was answered so far. */
+    static final class OutgoingEnvelope<C> {
+        /** What an operation takes in memory beside its payload, rounded up. */
+        private static final long OPERATION_OVERHEAD_BYTES = 256;
+
+        private final ByteString bytes;
+        private final long firstOperation;
+        private final ReplyCollector collector;
+        private final List<Asked<C>> operations;
+        private long sentMicros;
+        private long nextRetryMicros;
+        private long retryMicros;
+        private boolean overdue;
+        private boolean abandoned;
+
+        OutgoingEnvelope(ByteString bytes, long firstOperation, List<Asked<C>> operations, ReplyCollector collector) {
+            this.bytes = bytes;
+            this.firstOperation = firstOperation;
+            this.operations = new ArrayList<>(operations);
+            this.collector = collector;
+        }
+
+        ByteString bytes() {
+            return bytes;
+        }
+
+        long firstOperation() {
+            return firstOperation;
+        }
+
+        ReplyCollector collector() {
+            return collector;
+        }
+
+        /** Starts to wait for its answer, for the first time or again. */
+        void sendingAt(long nowMicros, long firstRetryMicros) {
+            sentMicros = nowMicros;
+            retryMicros = firstRetryMicros;
+            nextRetryMicros = nowMicros + firstRetryMicros;
+            overdue = false;
+        }
+
+        long sentMicros() {
+            return sentMicros;
+        }
+
+        long nextRetryMicros() {
+            return nextRetryMicros;
+        }
+
+        /** Whether its outcome was given up as open. */
+        boolean isOverdue() {
+            return overdue;
+        }
+
+        /** Whether somebody was told that an outcome is open, and may ask again. */
+        boolean isAbandoned() {
+            return abandoned;
+        }
+
+        /** What it takes in memory: the operations, and once more as they are signed. */
+        long memoryBytes() {
+            return 2L * bytes.size() + OPERATION_OVERHEAD_BYTES * operations.size();
+        }
+
+        /** Gives it up if it has waited so long. */
+        boolean takeTimeout(long nowMicros, long timeoutMicros) {
+            overdue |= nowMicros - sentMicros >= timeoutMicros;
+            return overdue;
+        }
+
+        /** Whether it is to be sent again now; each time, the next one is twice as far away, up to a limit. */
+        boolean takeRetry(long nowMicros, long retryMaxMicros) {
+            if (nowMicros < nextRetryMicros) {
+                return false;
+            }
+            retryMicros = Math.min(2 * retryMicros, retryMaxMicros);
+            nextRetryMicros = nowMicros + retryMicros;
+            return true;
+        }
+
+        List<Asked<C>> operations() {
+            return Collections.unmodifiableList(operations);
+        }
+
+        /** Whether the answer speaks of as many operations. */
+        boolean isAnsweredBy(EnvelopeAnswer answer) {
+            return answer.told() == operations.size();
+        }
+
+        boolean contains(long operation) {
+            return operation >= firstOperation() && operation < firstOperation + operations.size();
+        }
+
+        /** Who has waited so far; who asks again from now on waits for something new. */
+        List<C> giveUp(UnaryOperator<C> successor) {
+            List<C> waited = operations.stream().map(Asked::caller).toList();
+            abandoned = true;
+            operations.replaceAll(asked -> new Asked<>(asked.operation(), successor.apply(asked.caller())));
+            return waited;
+        }
+
+        /** A caller waits no longer; the number of its operation, if that is here. */
+        OptionalLong abandon(C caller, UnaryOperator<C> successor) {
+            for (int i = 0; i < operations.size(); i++) {
+                if (operations.get(i).caller().equals(caller)) {
+                    abandoned = true;
+                    operations.set(i, new Asked<>(operations.get(i).operation(), successor.apply(caller)));
+                    return OptionalLong.of(firstOperation() + i);
+                }
+            }
+            return OptionalLong.empty();
+        }
+
+        /** Who waits for the operation. */
+        C caller(long operation) {
+            return operations.get((int) (operation - firstOperation())).caller();
+        }
     }
 }
