@@ -1,0 +1,76 @@
+package org.kingcobra.arbiter.tally;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.math.BigInteger;
+
+/** An exact fraction in lowest terms: probabilities that decide are never rounded on the way. */
+public record Rational(BigInteger numerator, BigInteger denominator) implements Comparable<Rational> {
+    public static final Rational ZERO = of(0, 1);
+    public static final Rational ONE = of(1, 1);
+
+    private static final long PER_MILLE = 1_000;
+
+    public Rational {
+        checkArgument(denominator.signum() != 0, "expected a denominator other than 0");
+        BigInteger common = numerator.gcd(denominator);
+        BigInteger divisor = denominator.signum() < 0 ? common.negate() : common;
+        numerator = numerator.divide(divisor);
+        denominator = denominator.divide(divisor);
+    }
+
+    public static Rational of(long numerator, long denominator) {
+        return new Rational(BigInteger.valueOf(numerator), BigInteger.valueOf(denominator));
+    }
+
+    public static Rational perMille(int thousandths) {
+        return of(thousandths, PER_MILLE);
+    }
+
+    public Rational plus(Rational other) {
+        return new Rational(
+                numerator.multiply(other.denominator).add(other.numerator.multiply(denominator)),
+                denominator.multiply(other.denominator));
+    }
+
+    public Rational minus(Rational other) {
+        return plus(new Rational(other.numerator.negate(), other.denominator));
+    }
+
+    public Rational times(Rational other) {
+        return new Rational(numerator.multiply(other.numerator), denominator.multiply(other.denominator));
+    }
+
+    public Rational dividedBy(Rational other) {
+        return new Rational(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
+    }
+
+    public Rational power(int exponent) {
+        return new Rational(numerator.pow(exponent), denominator.pow(exponent));
+    }
+
+    /** One minus this: the probability of the contrary. */
+    public Rational complement() {
+        return ONE.minus(this);
+    }
+
+    public boolean isProbability() {
+        return numerator.signum() >= 0 && compareTo(ONE) <= 0;
+    }
+
+    /** Thousandths, rounded down, so that a confidence is never overstated. */
+    public int inPerMille() {
+        BigInteger[] parts = numerator.multiply(BigInteger.valueOf(PER_MILLE)).divideAndRemainder(denominator);
+        return parts[1].signum() < 0 ? parts[0].intValueExact() - 1 : parts[0].intValueExact();
+    }
+
+    @Override
+    public int compareTo(Rational other) {
+        return numerator.multiply(other.denominator).compareTo(other.numerator.multiply(denominator));
+    }
+
+    @Override
+    public String toString() {
+        return numerator + "/" + denominator;
+    }
+}
