@@ -7,6 +7,7 @@ import java.util.List;
 public final class PlantedBugs {
     public static final List<PlantedBug> ALL = ImmutableList.<PlantedBug>builder()
             .addAll(OrderingBugs.certificates())
+            .addAll(OrderingBugs.shortcuts())
             .addAll(OrderingBugs.rules())
             .addAll(OrderingBugs.newRegency())
             .addAll(OrderingBugs.leaderChange())

@@ -5,7 +5,7 @@ import java.util.List;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.order.Admission;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.BrokenInvariantError;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 class TallyTest {
     private static final PanelSize FOUR = new PanelSize(1);

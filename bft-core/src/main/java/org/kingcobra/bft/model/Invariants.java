@@ -62,4 +62,11 @@ public final class Invariants {
         return thrown instanceof StackOverflowError
                 || (thrown instanceof OutOfMemoryError && IMPOSSIBLE_LENGTHS.contains(thrown.getMessage()));
     }
+
+    /** A bug in the replica itself was noticed before it could do harm; the replica must stop. */
+    public static final class BrokenInvariantError extends Error {
+        public BrokenInvariantError(String message) {
+            super(message);
+        }
+    }
 }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.wire.CollectionRoot;
 import org.kingcobra.bft.internal.wire.SpaceRootsMessage;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
-import org.kingcobra.bft.model.BrokenInvariantError;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 class StateSpaceTest {
     private final Journal journal = new Journal();

@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;

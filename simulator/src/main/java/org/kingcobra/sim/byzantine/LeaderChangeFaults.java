@@ -13,10 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.CertificateCodec;
 import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.SignedStopData;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.wire.CertificateProto;
@@ -96,7 +96,7 @@ final class LeaderChangeFaults {
                 seat.batches
                         .any(seat.random)
                         .map(batch -> signedByItselfAlone(new Slot(membership, 0, sequence + 1), batch.digest()))
-                        .ifPresent(lock -> body.addUndecided(CertificateCodec.encode(lock)));
+                        .ifPresent(lock -> body.addUndecided(MessageCodec.encode(lock)));
             } else {
                 body.getUndecidedBuilderList().forEach(this::aboutAnotherValue);
             }
@@ -355,7 +355,7 @@ final class LeaderChangeFaults {
             locks.tailMap(body.getStable().getSlot().getSequence(), false).values().stream()
                     .filter(lock -> lock.slot().membership() == membership
                             && lock.slot().regency() < end)
-                    .forEach(lock -> body.addUndecided(CertificateCodec.encode(lock)));
+                    .forEach(lock -> body.addUndecided(MessageCodec.encode(lock)));
         }
     }
 }

@@ -2,7 +2,7 @@ package org.kingcobra.sim.byzantine;
 
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
 import org.kingcobra.bft.internal.order.Vote;
 
 /** The signed statement inside a message. */

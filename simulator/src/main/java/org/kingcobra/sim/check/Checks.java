@@ -11,7 +11,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
 
 /**
  * All invariants of a run, told of everything that happens. What faulty replicas say about themselves is not passed on: nothing is promised

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.CertificateCodec;
 import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.SignedStopData;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.transfer.Manifest;
@@ -118,7 +118,7 @@ class MisbehaviourTest {
         body.getStableBuilder().getSlotBuilder().setSequence(stable);
         locks.putInto(body, membership, end);
         return body.getUndecidedList().stream()
-                .flatMap(lock -> CertificateCodec.decode(lock).stream())
+                .flatMap(lock -> MessageCodec.decodeCertificate(lock).stream())
                 .toList();
     }
 
@@ -198,7 +198,7 @@ class MisbehaviourTest {
             StopDataBodyProto body = StopDataBodyProto.parseFrom(said.body());
             told.add("executed " + body.getExecutedCount());
             body.getUndecidedList().stream()
-                    .flatMap(lock -> CertificateCodec.decode(lock).stream())
+                    .flatMap(lock -> MessageCodec.decodeCertificate(lock).stream())
                     .forEach(lock -> told.add("lock " + (lock.digest().equals(OLD) ? "old" : "new")));
             told.add(body.getUndecidedCount() == 0 && body.getExecutedCount() == 1 ? "lock forgotten" : "");
         }
@@ -209,8 +209,8 @@ class MisbehaviourTest {
     /** One sequence executed, the next one locked. */
     private static SignedStopData stopData(Alone place, int seat) {
         ByteString body = StopDataBodyProto.newBuilder()
-                .addExecuted(CertificateCodec.encode(place.certificate(SignedKind.ACCEPT, new Slot(0, 3, 4), NEW)))
-                .addUndecided(CertificateCodec.encode(place.certificate(SignedKind.WRITE, new Slot(0, 3, 5), NEW)))
+                .addExecuted(MessageCodec.encode(place.certificate(SignedKind.ACCEPT, new Slot(0, 3, 4), NEW)))
+                .addUndecided(MessageCodec.encode(place.certificate(SignedKind.WRITE, new Slot(0, 3, 5), NEW)))
                 .build()
                 .toByteString();
         return new SignedStopData(place.vote(seat, SignedKind.STOP_DATA, REGENCY, Digest.of(body)), body);

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.Batch;
-import org.kingcobra.bft.internal.order.CertificateCodec;
 import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.SignedKind;
-import org.kingcobra.bft.internal.order.SignedStopData;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.model.Digest;
@@ -135,7 +135,7 @@ class AgreementScenariosTest {
     private static boolean isFalse(Stage stage, SignedStopData data) {
         try {
             return StopDataBodyProto.parseFrom(data.body()).getUndecidedList().stream()
-                    .flatMap(shown -> CertificateCodec.decode(shown).stream())
+                    .flatMap(shown -> MessageCodec.decodeCertificate(shown).stream())
                     .anyMatch(shown -> !shown.isValid(stage.membership(), SignedKind.WRITE)
                             && !shown.isValid(stage.membership(), SignedKind.ACCEPT));
         } catch (InvalidProtocolBufferException e) {

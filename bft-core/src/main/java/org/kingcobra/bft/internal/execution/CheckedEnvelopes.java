@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.Optional;
+import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 

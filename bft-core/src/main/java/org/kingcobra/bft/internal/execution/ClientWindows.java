@@ -237,7 +237,7 @@ final class ClientWindows implements ReplicatedCollection {
                 .orElse(anybody);
     }
 
-    /** What every operation of a spent envelope came to, as far as that is remembered. */
+    /** The remembered results of a spent envelope. */
     ByteString answerToSpent(Envelope envelope) {
         List<Reply> replies = new EnvelopeExecution(envelope, window(envelope.client()), index -> {
                     throw new IllegalArgumentException("expected a spent envelope");

@@ -86,7 +86,7 @@ final class CommandContext {
     }
 
     private Reply heardAbove(Reply reply) {
-        for (int heard = 0; heard < emitted.size(); heard++) { // whoever hears an event may emit others
+        for (int heard = 0; heard < emitted.size(); heard++) { // A listener may emit further events.
             Emitted next = emitted.get(heard);
             for (int position = next.emitter + 1; position < services.count(); position++) {
                 Reply answer = enter(position).on(next.event, command, new View(position));

@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
@@ -53,6 +54,17 @@ public record Envelope(
                     .hashBytes(payload.toByteArray())
                     .asLong();
             return payloadHash * 31 + service;
+        }
+    }
+
+    /** Tells which envelope bytes are: {@link EnvelopeCheck}, or anything that gives the same answers, such as a memory of them. */
+    @FunctionalInterface
+    public interface EnvelopeReader {
+        Decoded<Envelope> check(ByteString bytes);
+
+        /** As {@link #check(ByteString)}, where the digest of the bytes is known. */
+        default Decoded<Envelope> check(ByteString bytes, Digest digest) {
+            return check(bytes);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
@@ -18,10 +19,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * Whether bytes are an envelope of this group, signed by the client that it names: a pure function of the bytes, checked before
- * a vote and again at execution (rules 2 and 3). Total: whatever the bytes, a value or a reason. What is around the
- * signed body has one encoding only: else whoever relays an envelope could make many of it, each valid, each ordered
- * and answered. So could whoever signs an operation beyond the window: the envelope would never be spent.
+ * Checks that bytes are an envelope of this group, signed by the client that it names (rules 2 and 3). Any bytes yield
+ * a value or a reason.
+ *
+ * <p>The wrapping of the signed body has one encoding only. Otherwise a relay could make many valid copies. An
+ * operation beyond the client's window is refused too, because its envelope would never be spent.
  */
 public final class EnvelopeCheck implements EnvelopeReader {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra envelope 1");
@@ -44,8 +46,8 @@ public final class EnvelopeCheck implements EnvelopeReader {
     }
 
     /**
-     * Whether bytes are well-formed and name a client that has not signed them. Whoever signs a proposal of such bytes has
-     * not checked them: proof, as anybody finds the same, offline. Bytes that are no envelope name nobody.
+     * Whether the bytes are well-formed and name a client that has not signed them. A signed proposal of such bytes
+     * convicts the leader.
      */
     public boolean isForged(ByteString bytes) {
         return check(bytes).match(envelope -> false, UNSIGNED::equals);

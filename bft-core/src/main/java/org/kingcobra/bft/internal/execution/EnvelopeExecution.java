@@ -36,9 +36,9 @@ final class EnvelopeExecution {
     }
 
     /**
-     * Executes them. Behind the operation that has filled the room, everything is AHEAD.
+     * Executes the operations. Once the results fill the room, the rest is AHEAD.
      *
-     * @param hasRoom whether there is any behind so many bytes of results
+     * @param hasRoom whether there is room after so many bytes of results
      */
     List<Reply> replies(LongPredicate hasRoom) {
 

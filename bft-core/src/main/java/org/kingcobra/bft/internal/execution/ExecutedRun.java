@@ -34,7 +34,7 @@ final class ExecutedRun {
         return first;
     }
 
-    /** The number behind its last operation. */
+    /** The number after its last operation. */
     long end() {
         return first + count;
     }

@@ -19,7 +19,7 @@ public final class HostCommands {
     /** The tag that they carry. */
     public static final int TAG = 0;
 
-    /** Of a life after the first. */
+    /** The nonce of a later incarnation. */
     public static final int NONCE_BYTES = 32;
 
     private final Genesis genesis;
@@ -43,7 +43,7 @@ public final class HostCommands {
                 .toByteString();
     }
 
-    /** What a replica submits that has lost its votes: it begins a new life (rule 11). */
+    /** The command by which an amnesiac replica begins a new incarnation (rule 11). */
     public static ByteString rejoin(ByteString nonce) {
         return HostCommand.newBuilder()
                 .setRejoin(Rejoin.newBuilder().setNonce(nonce))

@@ -61,7 +61,7 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
         return Math.min(Limits.BATCH_ANSWER_BYTES_MAX, rememberedBytesMax / 2);
     }
 
-    /** How many sequences after it began a life a seat may begin the next: all seats together fill n windows of them at most. */
+    /** Sequences between two REJOINs of one seat. The changes of all seats fill n windows of them at most. */
     long lifeSequences(int seats) {
         return checkpointInterval + (long) seats * window;
     }

@@ -2,12 +2,21 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.kingcobra.bft.internal.wire.AgreedTimeState;
+import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /** The host's own replicated state: agreed time, memberships, numbers of events, clients' windows. */
@@ -41,5 +50,68 @@ final class HostState {
                     checkArgument(seats == size.n(), "expected readings of %s replicas, got %s", size.n(), seats);
                     return new AgreedTime(state.getLatestMicrosList(), state.getNowMicros());
                 });
+    }
+
+    /**
+     * Numbers the events of each topic, so that a subscriber notices if one is missing. When there are too many topics, half of them are
+     * forgotten, those first to which nothing was published for longest. A topic without a count goes on above all that were forgotten, and
+     * its first event says that none is missing before it.
+     */
+    static final class EventNumbers {
+        static final int TOPICS_MAX = 1 << 16;
+
+        private record Count(long number, long sequence) {
+            static final Codec<Count> CODEC = new Codec<>() {
+                @Override
+                public ByteString encode(Count value) {
+                    return LONG.encode(value.number).concat(LONG.encode(value.sequence));
+                }
+
+                @Override
+                public Count decode(ByteString bytes) throws MalformedStateException {
+                    if (bytes.size() != 2 * Long.BYTES) {
+                        throw new MalformedStateException("expected two numbers, got " + bytes.size() + " bytes");
+                    }
+                    return new Count(
+                            LONG.decode(bytes.substring(0, Long.BYTES)), LONG.decode(bytes.substring(Long.BYTES)));
+                }
+            };
+        }
+
+        private final ReplicatedMap<String, Count> topics;
+        private final ReplicatedCell<Long> highestForgotten;
+
+        EventNumbers(StateSpace space) {
+            topics = space.map("events", Codec.STRING, Count.CODEC);
+            highestForgotten = space.cell("events-forgotten", Codec.LONG, 0L);
+        }
+
+        /** The next event of a topic, published in the batch of a sequence. */
+        PublishedEvent next(CommandContext.Publication publication, long sequence) {
+            Optional<Count> last = topics.get(publication.topic());
+            long number = last.map(Count::number).orElseGet(highestForgotten::get) + 1;
+            topics.put(publication.topic(), new Count(number, sequence));
+            return PublishedEvent.newBuilder()
+                    .setTopic(publication.topic())
+                    .setNumber(number)
+                    .setFirst(last.isEmpty())
+                    .setPayload(publication.payload())
+                    .build();
+        }
+
+        void forgetIfTooMany() {
+            if (topics.size() <= TOPICS_MAX) {
+                return;
+            }
+            List<Map.Entry<String, Count>> unusedForLongest = topics.view().entrySet().stream()
+                    .sorted(Comparator.comparingLong(topic -> topic.getValue().sequence()))
+                    .limit(topics.size() - TOPICS_MAX / 2)
+                    .collect(ImmutableList.toImmutableList());
+            for (Map.Entry<String, Count> topic : unusedForLongest) {
+                highestForgotten.set(
+                        Math.max(highestForgotten.get(), topic.getValue().number()));
+                topics.remove(topic.getKey());
+            }
+        }
     }
 }

@@ -21,8 +21,8 @@ import org.kingcobra.bft.state.Codec;
  * @param last the newest; the same as {@code before} until there was a change
  * @param rejoinedAt by seat; 0 for never
  */
-record Memberships(MembershipChange before, MembershipChange last, List<Long> rejoinedAt) {
-    Memberships {
+public record Memberships(MembershipChange before, MembershipChange last, List<Long> rejoinedAt) {
+    public Memberships {
         rejoinedAt = ImmutableList.copyOf(rejoinedAt);
     }
 
@@ -36,10 +36,7 @@ record Memberships(MembershipChange before, MembershipChange last, List<Long> re
         return sequence >= last.firstSequence() ? last : before;
     }
 
-    /**
-     * Why a seat may not begin the life with this nonce at a sequence, in descending precedence: it has begun, one life a seat
-     * in so many sequences, one change at a time.
-     */
+    /** Why a seat may not rejoin with this nonce at this sequence, in descending precedence. */
     Optional<HostStatus> refusal(int seat, ByteString nonce, long sequence, HostRules rules) {
         if (last.nonces().get(seat).equals(nonce)) {
             return Optional.of(HostStatus.REJOINED_ALREADY);
@@ -52,7 +49,7 @@ record Memberships(MembershipChange before, MembershipChange last, List<Long> re
         return isPending ? Optional.of(HostStatus.CHANGE_PENDING) : Optional.empty();
     }
 
-    /** A seat's old life ends and its new one begins a window later. */
+    /** The seat's new incarnation votes from one window later. */
     Memberships rejoined(int seat, ByteString nonce, long sequence, HostRules rules) {
         List<Long> times = new ArrayList<>(rejoinedAt);
         times.set(seat, sequence);
@@ -89,5 +86,35 @@ record Memberships(MembershipChange before, MembershipChange last, List<Long> re
     private static <T> List<T> sized(List<T> list, int seats) {
         checkArgument(list.size() == seats, "expected one for each of %s seats, got %s", seats, list.size());
         return list;
+    }
+
+    /**
+     * A membership and when it begins (rules 11 and 17).
+     *
+     * @param id counts the memberships of a group, from 0
+     * @param firstSequence the first that it decides
+     * @param nonces of each seat the life that is a member; empty for the first life
+     */
+    public record MembershipChange(long id, long firstSequence, List<ByteString> nonces) {
+        public MembershipChange {
+            checkArgument(
+                    id >= 0 && firstSequence >= 1, "expected a membership from 0, got %s at %s", id, firstSequence);
+            nonces = ImmutableList.copyOf(nonces);
+        }
+
+        static MembershipChange first(int seats) {
+            return new MembershipChange(0, 1, Collections.nCopies(seats, ByteString.EMPTY));
+        }
+
+        MembershipChange with(int seat, ByteString nonce, long newFirstSequence) {
+            return new MembershipChange(
+                    Math.addExact(id, 1),
+                    newFirstSequence,
+                    ImmutableList.<ByteString>builder()
+                            .addAll(nonces.subList(0, seat))
+                            .add(nonce)
+                            .addAll(nonces.subList(seat + 1, nonces.size()))
+                            .build());
+        }
     }
 }

@@ -14,7 +14,7 @@ public final class ReadResults {
         return WindowCodec.encode(reply).toByteString();
     }
 
-    /** Nothing where a liar's bytes are no answer. */
+    /** Empty if the bytes are no answer. */
     public static Optional<Reply> decode(ByteString bytes) {
         try {
             return Optional.of(WindowCodec.decode(OperationResult.parseFrom(bytes)));

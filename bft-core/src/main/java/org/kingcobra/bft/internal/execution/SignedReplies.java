@@ -111,9 +111,8 @@ public final class SignedReplies {
     }
 
     /**
-     * The replica that proves itself faulty by having signed this, whatever it has executed: it speaks of a batch that cannot be, or
-     * answers with bytes that are neither a reply nor an event. Empty for what may be right, and for what no replica of the group
-     * has signed.
+     * The replica that has signed an impossible batch, or a leaf that is neither reply nor event. No correct replica
+     * does. Empty if the reply may be right, or no replica of the group has signed it.
      */
     public static Optional<Integer> signerOfNonsense(SignedReply reply, Genesis genesis, SignatureCheck scheme) {
         try {

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.ClientWindow.WindowHistory;
 import org.kingcobra.bft.internal.wire.ClientWindowState;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.ExecutedRunState;

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.order.Certificate;
-import org.kingcobra.bft.internal.order.CertificateCodec;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.wire.SnapshotProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
@@ -181,7 +181,7 @@ final class SnapshotFiles {
             storage.delete(file);
             SnapshotProto header = SnapshotProto.newBuilder()
                     .setOwner(owner)
-                    .setCheckpoint(CertificateCodec.encode(snapshot.checkpoint()))
+                    .setCheckpoint(MessageCodec.encode(snapshot.checkpoint()))
                     .setSummary(snapshot.state().summary())
                     .setPages(pages.size())
                     .addAllFiles(files())
@@ -219,7 +219,7 @@ final class SnapshotFiles {
     }
 
     private Optional<Recovered.Snapshot> read(long sequence, SnapshotProto header, List<Frame> head, Pages found) {
-        Optional<Certificate> checkpoint = CertificateCodec.decode(header.getCheckpoint())
+        Optional<Certificate> checkpoint = MessageCodec.decodeCertificate(header.getCheckpoint())
                 .filter(certificate -> certificate.sequence() == sequence);
         header.getFilesList().forEach(found::read);
         List<Page> pages = new ArrayList<>();

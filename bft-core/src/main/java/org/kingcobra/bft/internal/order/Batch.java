@@ -8,9 +8,8 @@ import java.util.function.IntPredicate;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Envelopes that are ordered together, as their clients signed them. The digest is one of their digests, so it covers every byte, clients'
- * signatures included: else whoever relays a batch could swap one and frame its proposer (rule 4). Nobody can hold a batch whose
- * digest is not its own. Each envelope is digested once, when it arrives.
+ * Envelopes that are ordered together, as their clients signed them. The digest is over their digests, so it covers
+ * every byte. Otherwise a relay could swap a client's signature and frame the leader (rule 4).
  */
 public final class Batch {
     /** What fills a sequence for which nothing was certified. */

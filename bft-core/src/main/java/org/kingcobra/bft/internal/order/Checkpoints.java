@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.order;
 import com.google.common.collect.ImmutableSortedMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.model.Digest;
 
 /**

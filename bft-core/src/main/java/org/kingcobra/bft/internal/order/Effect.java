@@ -3,13 +3,13 @@ package org.kingcobra.bft.internal.order;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a step asks of its surroundings, in order. Messages behind an {@link Append} leave only when the record, and all before
- * it, is on disk, unless nobody waits for it; a CHECKPOINT leaves behind every record (rule 10).
+ * What a step asks for, in order. A message after an awaited {@link Append} leaves once that record is on disk. A
+ * CHECKPOINT waits for every earlier record (rule 10).
  */
 public sealed interface Effect {
     void visit(Visitor visitor);
 
-    /** Whether others may build on it that this replica knows the decisions behind it, whatever happens to it. */
+    /** Whether others rely on this replica to remember all earlier decisions after a crash. */
     default boolean vouchesForDecisions() {
         return false;
     }
@@ -61,8 +61,8 @@ public sealed interface Effect {
     }
 
     /**
-     * A quorum has come to another state than this replica, by the same commands: it is faulty, whether or not by its own fault,
-     * and needs the state of the checkpoint in place of its own. Nothing is delivered before {@link Event.Restored}.
+     * A quorum has certified another state than this replica has. It needs the checkpoint's state, and delivers nothing
+     * before {@link Event.Restored}.
      */
     record Diverged(Certificate checkpoint) implements Effect {
         @Override
@@ -71,7 +71,7 @@ public sealed interface Effect {
         }
     }
 
-    /** This life takes no part yet: a REJOIN with its nonce is to be ordered (rule 11). */
+    /** This incarnation is no member yet: submit a REJOIN with its nonce (rule 11). */
     record Rejoin(Digest nonce) implements Effect {
         @Override
         public void visit(Visitor visitor) {

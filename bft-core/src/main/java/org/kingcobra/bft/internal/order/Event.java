@@ -20,7 +20,7 @@ public sealed interface Event {
      * A delivered batch was executed.
      *
      * @param nextSeats the membership that a command of the batch has ordered
-     * @param waitingOn digests of the batch's envelopes for which there is something left to do: they wait on
+     * @param waitingOn digests of the batch's envelopes that stay pending
      */
     record Executed(long sequence, Optional<Roster> nextSeats, List<Digest> waitingOn) implements Event {
         @Override

@@ -13,11 +13,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * One unordered read, as its client sees it (Berger, Reiser and Bessani, SRDS 2021; rule 15). f+1 equal results prove
- * that one correct replica has been in this state, not that it is the newest: f+1 replicas may be behind together. So
- * each says as well up to where it has voted. Whatever was decided before the read, Q replicas have voted for, so the
- * Q-th smallest of these votes is not below it; and no liars can push it up for good, as more answers only lower it.
- * Answers count under one membership, the newest to which a correct replica is known to have come.
+ * One unordered read at its client (Berger, Reiser and Bessani, SRDS 2021; rule 15). f+1 equal results may be stale, so
+ * each replica also reports how far it has voted. Q replicas have voted for every earlier decision. Hence the Q-th
+ * smallest report is not below any of them, and the result must be at least that new.
  */
 public final class FastRead {
     /**
@@ -51,7 +49,7 @@ public final class FastRead {
 
     private final GroupSize size;
     private long membership;
-    /** Whatever the membership. */
+    /** Of any membership. */
     private final TreeMap<Integer, Answer> newest = new TreeMap<>();
     /** Of each replica what its first answer said: later ones would let new commands push the minimum up for ever. */
     private final TreeMap<Integer, Long> accepted = new TreeMap<>();
@@ -157,4 +155,13 @@ public final class FastRead {
                 .flatMap(answer -> answer.result().stream())
                 .findFirst();
     }
+
+    /**
+     * What a replica says about itself with the answer to a fast read (rule 15).
+     *
+     * @param membership under which it answers
+     * @param accepted the highest sequence for which it has sent an ACCEPT, or has executed
+     * @param executed the last sequence whose effects the answer shows
+     */
+    public record ReadMark(long membership, long accepted, long executed) {}
 }

@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a replica brings along when it starts (rules 10 and 11). A life that remembers all its votes goes on; one that
- * does not has a nonce of its own, and takes part in nothing before a membership holds that.
+ * What a replica starts with (rules 10 and 11). An incarnation lasts while the replica remembers all its votes. An
+ * amnesiac replica draws a new nonce, and votes once a roster holds it.
  *
- * @param nonce {@link Digest#ZERO} for a replica's first life
- * @param seats the membership that decides what follows the state, and the one after it if that is ordered already
- * @param stable the checkpoint that the state is of; none for the genesis
- * @param records what it has written down since, in any order
+ * @param nonce {@link Digest#ZERO} for the first incarnation
+ * @param seats the roster that decides the next sequence
+ * @param stable the checkpoint of its state; empty for the genesis
+ * @param records what it has logged since, in any order
  */
 public record Incarnation(
         Digest nonce, Roster seats, Optional<Roster> nextSeats, Optional<Certificate> stable, List<LogRecord> records) {
@@ -25,7 +25,7 @@ public record Incarnation(
         return new Incarnation(Digest.ZERO, Roster.genesis(replicas), Optional.empty(), Optional.empty(), List.of());
     }
 
-    /** A start without memory of an earlier life that may have voted. */
+    /** A start without the votes of an earlier incarnation. */
     public static Incarnation amnesiac(int replicas, Digest nonce) {
         return new Incarnation(nonce, Roster.genesis(replicas), Optional.empty(), Optional.empty(), List.of());
     }

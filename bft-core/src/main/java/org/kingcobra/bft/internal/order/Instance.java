@@ -53,7 +53,7 @@ final class Instance {
         return proposal.filter(made -> made.regency() == regency);
     }
 
-    /** What shows others that the value of a SYNC was certified, and who has its batch. */
+    /** The certificate of the value that a SYNC chose. Its signers hold the batch. */
     Optional<Certificate> chosen() {
         return proposal.flatMap(Proposal::certified);
     }
@@ -138,7 +138,7 @@ final class Instance {
         ownAccept.ifPresent(accepts::add);
     }
 
-    /** A WRITE of an earlier run of this life. */
+    /** A WRITE from before a restart. */
     void recallWrite(Vote write) {
         if (!hasWrittenIn(write.slot().regency())) {
             wrote(write);
@@ -146,7 +146,7 @@ final class Instance {
         }
     }
 
-    /** An ACCEPT of an earlier run of this life, and what it was locked by. */
+    /** An ACCEPT from before a restart, with its lock. */
     void recallAccept(Vote accept, Certificate by) {
         if (!hasAcceptedIn(accept.slot().regency())) {
             accepted(accept, by);

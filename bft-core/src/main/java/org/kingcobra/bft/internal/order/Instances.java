@@ -116,7 +116,7 @@ final class Instances {
         after(executed).forEach(instance -> instance.startOver(membership));
     }
 
-    /** The log begins behind the checkpoint from now on. */
+    /** The log now begins after the checkpoint. */
     void stabilise(Certificate checkpoint) {
         check(checkpoint.sequence() > stableSequence(), "checkpoint %s below the stable one", checkpoint.sequence());
         stable = Optional.of(checkpoint);
@@ -124,7 +124,7 @@ final class Instances {
         instances.subList(0, place(checkpoint.sequence() + 1)).clear();
     }
 
-    /** The state is that of the checkpoint, whatever was executed before; what is decided behind it is executed again. */
+    /** The state is now that of the checkpoint. Later decisions are executed again. */
     void restore(Certificate checkpoint) {
         executed = checkpoint.sequence();
         delivered = checkpoint.sequence();

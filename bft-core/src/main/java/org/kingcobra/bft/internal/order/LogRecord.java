@@ -30,7 +30,7 @@ public sealed interface LogRecord {
         }
     }
 
-    /** It may propose or sync in this regency from now on, in this life alone. */
+    /** It may propose or sync in this regency until it restarts. */
     record Led(Slot regency) implements LogRecord {
         @Override
         public <R> R match(Cases<R> cases) {
@@ -67,7 +67,7 @@ public sealed interface LogRecord {
         }
     }
 
-    /** Whether messages behind it must wait until it is on disk. */
+    /** Whether later messages wait until it is on disk. */
     default boolean isAwaited() {
         return true;
     }

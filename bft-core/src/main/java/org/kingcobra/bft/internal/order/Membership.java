@@ -41,7 +41,7 @@ public final class Membership {
         this.signatures = signatures;
     }
 
-    /** The same replicas under another number: lives change from one membership to the next, keys do not. */
+    /** The same keys under another membership number. */
     public Membership numbered(long otherId) {
         return otherId == id ? this : new Membership(group, otherId, replicas, signatures);
     }
@@ -111,7 +111,7 @@ public final class Membership {
         return lacking == 0;
     }
 
-    /** What a replica signs; whoever calls this must know why. */
+    /** Signs a vote. The caller must keep the protocol's rules. */
     public Vote sign(int replica, Identity identity, SignedKind kind, Slot slot, Digest digest) {
         return new Vote(kind, slot, digest, replica, identity.sign(signed(kind, slot, digest)));
     }

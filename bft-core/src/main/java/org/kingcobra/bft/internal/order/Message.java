@@ -156,7 +156,7 @@ public sealed interface Message {
         }
     }
 
-    /** What the sender's log begins behind, for whoever is further behind. */
+    /** The sender's stable checkpoint, for a lagging replica. */
     record StableCheckpoint(Certificate certificate) implements Message {
         @Override
         public void visit(Visitor visitor) {
@@ -191,5 +191,24 @@ public sealed interface Message {
         void decided(Decided message);
 
         void stableCheckpoint(StableCheckpoint message);
+    }
+
+    /**
+     * A STOPDATA as its sender signed it, to be shown to others.
+     *
+     * @param vote over the digest of the body
+     * @param body an encoded {@link StopDataBody}, kept and verified as received
+     */
+    record SignedStopData(Vote vote, ByteString body) {
+        int replica() {
+            return vote.replica();
+        }
+
+        boolean isSigned(Membership membership, Slot regency) {
+            return vote.kind() == SignedKind.STOP_DATA
+                    && vote.slot().equals(regency)
+                    && vote.digest().equals(Digest.of(body))
+                    && membership.verifies(vote);
+        }
     }
 }

@@ -7,8 +7,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
+import org.kingcobra.bft.internal.wire.EquivocationProto;
+import org.kingcobra.bft.internal.wire.EvidenceProto;
 import org.kingcobra.bft.internal.wire.FetchBatchProto;
+import org.kingcobra.bft.internal.wire.ForgedEnvelopeProto;
 import org.kingcobra.bft.internal.wire.FoundBatchProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.internal.wire.ProposeDigestsProto;
@@ -18,7 +22,7 @@ import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.internal.wire.SyncProto;
 import org.kingcobra.bft.model.Digest;
 
-/** Messages as bytes. Decoding is total: a message, or nothing. */
+/** Messages, certificates and evidence as bytes. Decoding is total: a value, or nothing. */
 public final class MessageCodec {
     private MessageCodec() {}
 
@@ -34,7 +38,7 @@ public final class MessageCodec {
             input.enableAliasing(true); // what never changes need not be copied
             return Optional.of(decode(OrderMessage.parseFrom(input)));
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty(); // whoever sends this is no replica of ours
+            return Optional.empty(); // The caller reports it as malformed.
         }
     }
 
@@ -110,6 +114,59 @@ public final class MessageCodec {
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    public static CertificateProto encode(Certificate certificate) {
+        return WireParts.encode(certificate);
+    }
+
+    public static Optional<Certificate> decodeCertificate(CertificateProto certificate) {
+        try {
+            return Optional.of(WireParts.certificate(certificate));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    public static ByteString encode(Evidence evidence) {
+        EvidenceProto.Builder encoded = EvidenceProto.newBuilder();
+        if (evidence instanceof Evidence.Equivocation equivocation) {
+            encoded.setEquivocation(EquivocationProto.newBuilder()
+                    .setFirst(WireParts.encode(equivocation.first()))
+                    .setSecond(WireParts.encode(equivocation.second())));
+        } else if (evidence instanceof Evidence.ForgedEnvelope forged) {
+            encoded.setForgedEnvelope(ForgedEnvelopeProto.newBuilder()
+                    .setProposal(ProposeProto.newBuilder()
+                            .setVote(WireParts.encode(forged.proposal()))
+                            .setBatch(WireParts.encode(forged.batch())))
+                    .setIndex(forged.index()));
+        }
+        return encoded.build().toByteString();
+    }
+
+    public static Optional<Evidence> decodeEvidence(ByteString bytes) {
+        try {
+            return decodeEvidence(EvidenceProto.parseFrom(bytes));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Evidence> decodeEvidence(EvidenceProto evidence) {
+        return switch (evidence.getEvidenceCase()) {
+            case EQUIVOCATION ->
+                Optional.of(new Evidence.Equivocation(
+                        WireParts.vote(evidence.getEquivocation().getFirst()),
+                        WireParts.vote(evidence.getEquivocation().getSecond())));
+            case FORGED_ENVELOPE ->
+                Optional.of(new Evidence.ForgedEnvelope(
+                        WireParts.vote(
+                                evidence.getForgedEnvelope().getProposal().getVote()),
+                        WireParts.batch(
+                                evidence.getForgedEnvelope().getProposal().getBatch()),
+                        evidence.getForgedEnvelope().getIndex()));
+            case EVIDENCE_NOT_SET -> Optional.empty();
+        };
     }
 
     /** The half of {@link MessageCodec} that encodes: visits one message. */

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.PastVotes.RecalledVotes;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -56,12 +58,12 @@ final class OrderState {
         this.regencies = new Regencies(membership, past);
     }
 
-    /** Whether the membership that decides next holds this life: else this replica votes for nothing (rule 11). */
+    /** Whether this incarnation is in the current roster. Otherwise it votes for nothing (rule 11). */
     boolean takesPart() {
         return seats.holds(me, life);
     }
 
-    /** Whether this life takes part, or will as soon as what is ordered already has been executed. */
+    /** Whether this incarnation is in the current roster or the next one. */
     boolean isSeated() {
         return takesPart() || nextSeats.filter(next -> next.holds(me, life)).isPresent();
     }
@@ -97,7 +99,7 @@ final class OrderState {
                 && membershipOf(sequence) == membership.id();
     }
 
-    /** Its state is not the one that a quorum has come to; until that is mended it neither votes nor executes. */
+    /** Whether a quorum has certified another state. A diverged replica neither votes nor executes. */
     boolean isDiverged() {
         return diverged;
     }
@@ -117,7 +119,7 @@ final class OrderState {
         return Optional.of(new ReadMark(membership.id(), accepted, instances.executed()));
     }
 
-    /** Since when there is something to be ordered: the oldest envelope, a vote that has come to nothing yet, or the rest of a membership that is to end. */
+    /** Since when it waits for an envelope, for a sequence that it has voted on, or for the end of a membership. */
     OptionalLong waitingSinceMicros() {
         long since = pool.oldestMicros().orElse(Long.MAX_VALUE);
         for (Instance instance : instances.after(instances.executed())) {
@@ -203,7 +205,7 @@ final class OrderState {
         return takesPart() && regencies.leader() == me;
     }
 
-    /** Before the first PROPOSE or SYNC of a regency: a later run of this life must not send another. */
+    /** Logs that it leads, before its first PROPOSE or SYNC. After a restart it must not lead this regency again. */
     void beginToLead() {
         if (regencies.beginToLead()) {
             emit(new Effect.Append(new LogRecord.Led(slot(0))));
@@ -216,7 +218,7 @@ final class OrderState {
         pool.startOver();
     }
 
-    /** Before the first vote in a regency that a SYNC has started: a later run of this life must not vote in a lower one. */
+    /** Logs the regency that a SYNC has started. After a restart it must not vote in a lower one. */
     void enter() {
         if (takesPart() && past.regency(membership.id()) < regencies.installed()) {
             emit(new Effect.Append(new LogRecord.Entered(slot(0))));
@@ -250,7 +252,7 @@ final class OrderState {
         }
     }
 
-    /** Once of each replica and membership: one proof convicts, and whoever lies a thousand times is not told of as often. */
+    /** Reports each replica once a membership. One proof convicts. */
     void report(Evidence evidence) {
         if (accused.add(evidence.accused())) {
             emit(new Effect.Report(evidence));

@@ -3,6 +3,10 @@ package org.kingcobra.bft.internal.order;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
+import org.kingcobra.bft.model.Identity;
 
 /**
  * One replica's ordering protocol: {@code step(event) -> effects}. Equal events at equal times give equal effects, bit for bit,
@@ -100,14 +104,14 @@ public final class OrderingReplica {
         });
         done.nextSeats().ifPresent(state::follow);
         if (state.moveOn()) {
-            timers.mayRejoin(); // whoever has executed a change knows what it says, however this life began
+            timers.mayRejoin(); // It has executed the change, so it knows the roster.
             timeout.startOver(state.nowMicros);
             stepDownIfLedBefore();
             checkpoints.signWhatIsNotStable();
         }
     }
 
-    /** The state is that of a checkpoint; what is decided behind it follows. */
+    /** The state is now that of a checkpoint. Later decisions follow. */
     private void restored(Event.Restored done) {
         timers.mayRejoin();
         Certificate checkpoint = done.checkpoint();
@@ -181,7 +185,7 @@ public final class OrderingReplica {
         return state.isDiverged();
     }
 
-    /** Whether the membership that decides next holds this life. */
+    /** Whether this incarnation is in the current roster. */
     public boolean takesPart() {
         return state.takesPart();
     }
@@ -313,4 +317,12 @@ public final class OrderingReplica {
             fetching.onDecided(message);
         }
     }
+
+    /**
+     * Who a replica is.
+     *
+     * @param membership the group's first, from its genesis
+     * @param seat where in the membership it sits, from 0
+     */
+    public record Replica(Membership membership, int seat, Identity identity) {}
 }

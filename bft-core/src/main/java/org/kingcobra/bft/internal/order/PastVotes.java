@@ -4,9 +4,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What this life has promised in each membership, in this run or an earlier one: where it voted, what it stopped, where it led, what a SYNC
- * started. It binds the replica when it comes to that membership again (rule 10), after a restart or because its state
- * was set back.
+ * This incarnation's promises in each membership: the regencies that it entered, stopped and led. They bind it after a
+ * restart, and after its state was set back (rule 10).
  */
 final class PastVotes implements LogRecord.Cases<Boolean> {
     private final TreeMap<Long, Vote> stops = new TreeMap<>();
@@ -78,7 +77,7 @@ final class PastVotes implements LogRecord.Cases<Boolean> {
         return first.slot().regency() >= second.slot().regency() ? first : second;
     }
 
-    /** Puts back into the instances what an earlier run of this life wrote down. */
+    /** Puts the logged votes and decisions back into the instances. */
     static final class RecalledVotes implements LogRecord.Cases<Boolean> {
         private final Instances instances;
 

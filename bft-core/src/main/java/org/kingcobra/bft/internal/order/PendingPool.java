@@ -20,9 +20,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Envelopes that wait for their order. Every second batch is of the oldest, so that nothing waits for ever; the others are of the first that
- * each client has here, then of the second, so that nobody waits for all that another one wants. Where it is full, whoever has most in
- * it makes room for who has less. What does not fit is dropped: its client sends it again.
+ * Pending envelopes. Batches alternate: oldest first, which prevents starvation, then round-robin over clients, which
+ * is fair. In a full pool the largest user makes room for smaller ones. A client repeats what was dropped.
  */
 final class PendingPool {
     /** @param via the replica that an envelope came to from its client */
@@ -70,8 +69,8 @@ final class PendingPool {
     private final TreeMap<Long, Pending> byArrival = new TreeMap<>();
     private final TreeMap<Turn, Pending> byTurn = new TreeMap<>();
     /**
-     * Those that their clients have brought themselves, in that order. This replica sees to it that they are ordered: a client goes to
-     * all replicas, and whoever forwards something to them instead may want to have the leader blamed for it.
+     * Envelopes that run the leader timer, oldest first. Only those that came from their clients do. A faulty replica
+     * could otherwise forward one to have the leader blamed.
      */
     private final TreeMap<Long, Pending> awaited = new TreeMap<>();
 
@@ -87,7 +86,7 @@ final class PendingPool {
     /** Whether the next batch is of those whose turn it is, and not of the oldest. */
     private boolean takesTurns;
 
-    /** Of those awaited, whatever has a place before this was forwarded in this regency. */
+    /** Awaited envelopes before this place were forwarded in this regency. */
     private long notForwarded;
 
     PendingPool(OrderSettings settings, int me, int replicas) {
@@ -97,7 +96,7 @@ final class PendingPool {
         this.others = Math.max(1, replicas - 1);
     }
 
-    /** Whether one more envelope that a client brings would be ordered in good time; whoever has most pending makes room for who has less. */
+    /** Whether the group can order one more envelope in time. The largest user makes room for smaller ones. */
     boolean isInTime(ClientId client, ByteString envelope) {
         return makesRoom(client, weight(envelope), backlog.bytesMax());
     }
@@ -155,7 +154,7 @@ final class PendingPool {
         }
     }
 
-    /** Who has signed it, if it waits already. */
+    /** The signer of a pending envelope. */
     Optional<ClientId> clientOf(Digest envelope) {
         return Optional.ofNullable(pending.get(envelope)).map(waiting -> waiting.origin.client());
     }
@@ -321,8 +320,8 @@ final class PendingPool {
     }
 
     /**
-     * Forgets what was executed, and whatever else there is nothing left to do for. What waits on keeps its place and its time: the
-     * leader's next batch begins with it, and whoever has it ordered where there is no room for it is late all the same.
+     * Drops executed and spent envelopes. An unfinished one keeps its age, and the leader's next batch begins with it.
+     * So a leader gains no time by ordering it where it finds no room.
      */
     void remove(Batch executed, List<Digest> waitingOn, Validation validation) {
         for (Digest digest : executed.digests()) {

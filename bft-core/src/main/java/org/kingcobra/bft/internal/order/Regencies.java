@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
 
 /** Which regency is installed, which are asked for, and whether the installed one has started. */
 final class Regencies {
     private final Membership membership;
     private final TreeMap<Integer, Vote> stops = new TreeMap<>();
     private final TreeMap<Integer, SignedStopData> stopData = new TreeMap<>();
-    /** Whose STOPDATA for the installed regency was looked at, whatever it was worth. */
+    /** Replicas whose STOPDATA for the installed regency was read, valid or not. */
     private final TreeSet<Integer> heard = new TreeSet<>();
 
     private Optional<Message.Sync> sync = Optional.empty();
@@ -27,8 +28,8 @@ final class Regencies {
     private boolean leads;
 
     /**
-     * The regencies of a membership from its first one on. What an earlier run of this life did in a later one binds; that one
-     * counts as not started until its SYNC is seen again.
+     * Begins at the highest regency that this incarnation has entered. After a restart that regency counts as not
+     * started until its SYNC arrives again.
      */
     Regencies(Membership membership, PastVotes past) {
         this.membership = membership;
@@ -79,7 +80,7 @@ final class Regencies {
         return isFirst;
     }
 
-    /** The last sequence that the regency's SYNC has chosen; proposals lie behind it. */
+    /** The last sequence that the regency's SYNC has chosen. Proposals come after it. */
     long lastChosen() {
         return lastChosen;
     }

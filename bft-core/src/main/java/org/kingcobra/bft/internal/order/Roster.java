@@ -7,12 +7,11 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What the executed order says about a membership: which life of each replica takes part in it, and from where on
- * (rules 11 and 17).
+ * Which incarnation of each replica votes in a membership (rules 11 and 17).
  *
  * @param membership its number, from 0
  * @param firstSequence the first sequence that it decides; it ends where the next one begins
- * @param lives for each seat the nonce of the life that votes; {@link Digest#ZERO} for a first life
+ * @param lives the nonce for each seat; {@link Digest#ZERO} for a first incarnation
  */
 public record Roster(long membership, long firstSequence, List<Digest> lives) {
     public Roster {
@@ -24,7 +23,7 @@ public record Roster(long membership, long firstSequence, List<Digest> lives) {
         return new Roster(0, 1, Collections.nCopies(replicas, Digest.ZERO));
     }
 
-    /** The membership that follows, in which a replica takes part with another life. */
+    /** The next roster, with a new incarnation in one seat. */
     public Roster replaced(int seat, Digest life, long from) {
         List<Digest> changed = new ArrayList<>(lives);
         changed.set(seat, life);

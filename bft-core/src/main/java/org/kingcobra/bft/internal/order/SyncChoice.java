@@ -7,13 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a new regency starts with: a pure function of Q STOPDATAs, so that everybody who has them comes to the same
- * (rule 5; Castro and Liskov, OSDI 1999, 4.4). A value that was decided, or could have been, is certified in one of
- * them.
+ * What a new regency starts with: a pure function of Q STOPDATAs (rule 5; Castro and Liskov, OSDI 1999, 4.4). One of
+ * them certifies each value that may have been decided.
  *
- * @param executed the highest sequence that a sender has proved to have executed: nothing is chosen up to there
- * @param values for each sequence from there to the highest certified one the certificate whose value is to be voted on; none
- *     means the empty batch
+ * @param executed the highest sequence that a sender has executed; nothing is chosen up to there
+ * @param values the chosen certificate for each later sequence; empty stands for the empty batch
  */
 record SyncChoice(long executed, SortedMap<Long, Optional<Certificate>> values) {
     SyncChoice {
@@ -55,7 +53,7 @@ record SyncChoice(long executed, SortedMap<Long, Optional<Certificate>> values) 
                 .orElse(-1L);
     }
 
-    /** The last sequence that is chosen here; the leader proposes freely behind it. */
+    /** The last chosen sequence. The leader proposes freely after it. */
     long last() {
         return values.isEmpty() ? executed : values.lastKey();
     }

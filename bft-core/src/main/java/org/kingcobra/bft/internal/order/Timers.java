@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.order;
 import com.google.protobuf.ByteString;
 import java.util.OptionalLong;
 
-/** What happens because time passes: a late leader is suspected, an envelope forwarded to it, STATUS told (rule 7). */
+/** What happens because time passes (rule 7). Source: Castro and Liskov, OSDI 1999, section 4.5.2. */
 final class Timers {
     private final OrderState state;
     private final LeaderTimeout timeout;
@@ -18,11 +18,12 @@ final class Timers {
         this.fetching = fetching;
     }
 
-    /** This life knows the newest state, so it may ask for its seat if it has none (rule 11). */
+    /** This incarnation has the newest state, so it may ask to rejoin (rule 11). */
     void mayRejoin() {
         mayRejoin = true;
     }
 
+    /** On the leader timeout, if something is still awaited: double the timeout and ask for the next regency. */
     void tick() {
         if (isLeaderLate()) {
             state.pool.forgetSpent(state.validation); // nobody is to blame where there is nothing left to do
@@ -86,19 +87,90 @@ final class Timers {
         return waiting.isPresent() && state.nowMicros >= timeout.suspectAtMicros(waiting.getAsLong());
     }
 
+    /** On the status timer, if this incarnation is up to date and no member: submit REJOIN (rule 11). */
     private void askForSeat() {
         if (!state.isSeated() && mayRejoin) {
             state.emit(new Effect.Rejoin(state.life()));
         }
     }
 
-    /** A leader that has not seen an envelope is not to blame for it. */
+    /** On half the timeout of an envelope: forward it to the leader, which may never have seen it. */
     private void forwardWhatIsLate() {
         if (mayForward()) {
             for (ByteString envelope :
                     state.pool.toForward(since -> timeout.forwardAtMicros(since) <= state.nowMicros)) {
                 state.send(state.regencies.leader(), new Message.Forward(envelope));
             }
+        }
+    }
+
+    /** How long this replica waits: for a leader before it is suspected, twice as long after each time in vain, and for its peers. */
+    static final class LeaderTimeout {
+        private static final int DOUBLINGS_MAX = 6;
+
+        /** A timeout that is more than half used is halved only after so many timeouts. */
+        private static final int TIMEOUTS_BEFORE_A_TRY = 8;
+
+        private final OrderSettings settings;
+        private int doublings;
+        /** When the regency began, or the timeout was last halved. */
+        private long sinceMicros;
+
+        private long toldMicros;
+
+        LeaderTimeout(OrderSettings settings) {
+            this.settings = settings;
+        }
+
+        /** A regency, a membership or this run begins. */
+        void startOver(long nowMicros) {
+            sinceMicros = nowMicros;
+        }
+
+        void backOff() {
+            doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
+        }
+
+        /**
+         * On a stable checkpoint, if no request has waited since before the regency or the last halving: halve the timeout.
+         * Without that condition a faulty leader could keep it too short for its successors.
+         */
+        void recover(OptionalLong waitingSinceMicros, long nowMicros) {
+            long oldestMicros = waitingSinceMicros.orElse(Long.MAX_VALUE);
+            boolean willLessDo = nowMicros - oldestMicros < timeoutMicros() / 2
+                    || nowMicros - sinceMicros >= TIMEOUTS_BEFORE_A_TRY * timeoutMicros();
+            if (doublings > 0 && oldestMicros > sinceMicros && willLessDo) {
+                doublings--;
+                sinceMicros = nowMicros;
+            }
+        }
+
+        private long timeoutMicros() {
+            return settings.leaderTimeoutMicros() << doublings;
+        }
+
+        /** When the leader is suspected, given since when the oldest envelope waits. */
+        long suspectAtMicros(long waitingSinceMicros) {
+            return Math.max(waitingSinceMicros, sinceMicros) + timeoutMicros();
+        }
+
+        /** When the regency is given up if it has not started. */
+        long startByMicros() {
+            return sinceMicros + timeoutMicros();
+        }
+
+        /** When the oldest envelope is passed on to the leader. */
+        long forwardAtMicros(long waitingSinceMicros) {
+            return Math.max(waitingSinceMicros, sinceMicros) + timeoutMicros() / 2;
+        }
+
+        void told(long nowMicros) {
+            toldMicros = nowMicros;
+        }
+
+        /** When this replica tells again where it stands. */
+        long tellAtMicros(boolean busy) {
+            return toldMicros + (busy ? settings.statusMicros() : settings.idleStatusMicros());
         }
     }
 }

@@ -6,14 +6,13 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * External validity (rule 2), from the replica's host. Pure functions of their arguments and of the state that they
- * name; total: whatever the bytes, an answer.
+ * External validity (rule 2). The methods are pure functions of their arguments and the state. They accept any bytes.
  */
 public interface Validation {
     /** Why a correct replica votes for a batch, or does not. */
     enum Verdict {
         VALID,
-        /** An envelope is not signed under the key that it names: proof against whoever proposed it. */
+        /** An envelope is not signed under the key that it names. That convicts the proposer. */
         HOLDS_A_FORGED_ENVELOPE,
         /** Malformed, a duplicate inside, too large, or all operations of an envelope were executed or have expired. */
         INVALID

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.replica;
 
 import java.util.Optional;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.Cut;
 import org.kingcobra.bft.internal.log.FirstBoot;
@@ -14,6 +15,7 @@ import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Roster;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.model.Digest;
@@ -50,7 +52,7 @@ public record Boot(
         };
     }
 
-    /** Whether it begins a life because an earlier one may have sent votes that it does not know. */
+    /** Whether it is a new incarnation, because it may have lost votes. */
     public boolean isAmnesiac() {
         return !life.nonce().equals(Digest.ZERO) && life.records().isEmpty() && donation.isEmpty();
     }
@@ -82,7 +84,7 @@ public record Boot(
                 Optional.empty());
     }
 
-    /** None where the state is lost that the log has been cut for: what was voted behind an older one cannot be told. */
+    /** Empty if the state for which the log was cut is lost. The votes after an older state are unknown. */
     private static Optional<Boot> goOn(ReplicaLog.Opened opened, Durability durability, ReplicaConfig parts) {
         Recovered recovered = opened.recovered();
         Digest nonce = recovered
@@ -123,5 +125,37 @@ public record Boot(
         return isProven
                 ? CheckpointStates.ofRestored(host, checkpoint, parts.transfer().chunkBytes())
                 : Optional.empty();
+    }
+
+    /** What a state says about who decides what follows it. */
+    static final class Rosters {
+        private Rosters() {}
+
+        static Roster current(ReplicaHost host) {
+            return seats(host.membership());
+        }
+
+        static Optional<Roster> next(ReplicaHost host) {
+            return host.nextMembership().map(Rosters::seats);
+        }
+
+        /** The last one that was ordered. */
+        static Roster newest(ReplicaHost host) {
+            return seats(host.newestMembership());
+        }
+
+        /** Its number. */
+        static long newestId(ReplicaHost host) {
+            return host.newestMembership().id();
+        }
+
+        private static Roster seats(MembershipChange membership) {
+            return new Roster(
+                    membership.id(),
+                    membership.firstSequence(),
+                    membership.nonces().stream()
+                            .map(nonce -> nonce.isEmpty() ? Digest.ZERO : new Digest(nonce))
+                            .toList());
+        }
     }
 }

@@ -16,7 +16,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
-/** The states that this replica has come to at checkpoints and that are not known to be stable yet. */
+/** This replica's states at checkpoints that are not stable yet. */
 final class CheckpointStates {
     /** For each page that is digested at a time, so many bytes of a chunk: 64 pages of the usual size, some 3 ms. */
     private static final int CHUNK_BYTES_A_PAGE = 1024;
@@ -82,7 +82,7 @@ final class CheckpointStates {
                 .map(known -> new Snapshot(checkpoint, known.state(), known.index()));
     }
 
-    /** What was come to before the state was replaced is of no account. */
+    /** Drops the states from before the transfer. */
     void restored(Snapshot state) {
         frozen.clear();
         reached.clear();

@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 

@@ -4,7 +4,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.order.Replica;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 

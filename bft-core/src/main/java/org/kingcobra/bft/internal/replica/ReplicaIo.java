@@ -21,7 +21,7 @@ public interface ReplicaIo {
     /** The log is to be synced; {@link ReplicaNode#synced} tells that everything up to the position is on disk. */
     void sync(long position);
 
-    /** Executes a batch and returns what it came to, on a stack that is deep enough for its services. */
+    /** Executes a batch on a stack that is deep enough for its services. */
     default Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
         return execution.get();
     }
@@ -29,10 +29,10 @@ public interface ReplicaIo {
     /** A batch was executed: clients are to be answered. */
     void executed(DecidedBatch batch, Execution execution);
 
-    /** This replica has come to a checkpoint, with a state of this digest. */
+    /** This replica has reached a checkpoint with a state of this digest. */
     void reached(long sequence, Digest state);
 
-    /** A quorum has come to the checkpoint. */
+    /** A quorum has signed the checkpoint. */
     void stable(long sequence);
 
     /** The state is now another one, which others have given. */
@@ -44,7 +44,7 @@ public interface ReplicaIo {
     /** Another replica behaves as if it were faulty, by this replica's word alone. */
     void suspect(int replica, String why);
 
-    /** A quorum has come to another state than this replica by the same commands. */
+    /** This replica has diverged from a quorum. */
     void diverged(long sequence);
 
     /**

@@ -10,13 +10,14 @@ import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
-import org.kingcobra.bft.internal.order.Admission;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Roster;
 import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.replica.Boot.Rosters;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.StateTransfer;
 import org.kingcobra.bft.internal.transfer.TransferEffect;
@@ -89,10 +90,7 @@ public final class ReplicaNode {
         }
     }
 
-    /**
-     * A client's envelope, whether or not it is one. What became of it may be told to the client at once: {@code BUSY} keeps whoever wants more
-     * than the group can do from having a correct leader blamed for it.
-     */
+    /** A client's request, which may be any bytes. The shell tells the client if the answer is {@code BUSY}. */
     public Admission submit(ByteString envelope, long atMicros) {
         nowMicros = clock.at(atMicros);
         return barrier.isStuck() ? Admission.busy("the disk is full") : order.submit(envelope, nowMicros);
@@ -106,10 +104,7 @@ public final class ReplicaNode {
         }
     }
 
-    /**
-     * Nothing more waits in the inbox. A leader proposes here, and on ticks: so its batches hold all that has come. A shell calls this
-     * after it has handed over what waited, of whatever kind, or at most a few hundred events of it.
-     */
+    /** The inbox is empty, so a leader proposes. A shell also calls this after every few hundred events. */
     public void settle(long atMicros) {
         nowMicros = clock.at(atMicros);
         if (!barrier.isStuck()) {
@@ -138,7 +133,7 @@ public final class ReplicaNode {
             perform(transfer.tick(nowMicros));
             happen(new Event.Tick());
         }
-        // also where the disk is full: what is behind a sync may be deleted, which makes room
+        // Also on a full disk: a sync lets old files be deleted.
         syncIf(barrier.wantsSync());
     }
 
@@ -149,10 +144,7 @@ public final class ReplicaNode {
         }
     }
 
-    /**
-     * When it wants a {@link #tick}, by the clock of whoever runs it: at once while it has work that can wait for whatever happens meanwhile.
-     * To be asked before it is left alone for a while.
-     */
+    /** When it wants a {@link #tick}, by the shell's clock. The shell asks before it sleeps. */
     public long nextWakeMicros() {
         return clock.wakeAt(ownWakeMicros());
     }
@@ -182,7 +174,7 @@ public final class ReplicaNode {
         return checkpoints.copiedBytes(transfer.donatedPages());
     }
 
-    /** Whether this is not the replica's first life. */
+    /** Whether this is a later incarnation than the first. */
     public boolean isLaterLife() {
         return isLaterLife;
     }
@@ -372,4 +364,13 @@ public final class ReplicaNode {
             around.suspect(effect.donor(), effect.why());
         }
     }
+
+    /**
+     * What a replica keeps in memory because of what others did, each within a bound that its settings give (rule 9).
+     *
+     * @param pendingEnvelopes that wait for their order
+     * @param openSequences of which it keeps votes or batches
+     * @param states of checkpoints that are not known to be stable yet, and those that are kept for others
+     */
+    public record ResourceUsage(int pendingEnvelopes, int openSequences, int states) {}
 }

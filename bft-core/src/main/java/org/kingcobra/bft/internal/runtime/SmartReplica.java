@@ -29,14 +29,13 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
-import org.kingcobra.bft.internal.order.Admission;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Evidence;
-import org.kingcobra.bft.internal.order.EvidenceCodec;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.order.Replica;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
@@ -358,7 +357,7 @@ final class SmartReplica extends EmbeddedReplica {
             ReplicaFault fault = new ReplicaFault(
                     isEquivocation ? ReplicaFault.Kind.VOTED_TWICE : ReplicaFault.Kind.PROPOSED_A_FORGERY,
                     evidence.accused(),
-                    EvidenceCodec.encode(evidence));
+                    MessageCodec.encode(evidence));
             if (reported.putIfAbsent(fault.replica(), fault) == null) {
                 LOG.warn("replica {} has proof that replica {} is faulty: {}", seat, fault.replica(), fault.kind());
             }

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.transfer.StateTransfer.CheckpointPoll;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
@@ -61,7 +62,7 @@ final class Download {
     private boolean isGettingOn;
     private boolean isGone;
     private int turn;
-    /** How often each donor was late: who was least often is asked first, so that one who is silent holds up nobody. */
+    /** How often each donor was late. The most punctual one is asked first. */
     private final TreeMap<Integer, Integer> misses = new TreeMap<>();
 
     /** Of donors that were late, how many questions each may have at a time: a slow link is not to be filled with repeats. */
@@ -103,7 +104,7 @@ final class Download {
         return namedBy;
     }
 
-    /** Else it may be liars alone who say that they have it. */
+    /** Otherwise all that announced it may be faulty. */
     boolean isNamedByACorrectOne() {
         return namedBy.size() >= oneCorrect;
     }
@@ -112,7 +113,7 @@ final class Download {
         return donors.size() >= oneCorrect;
     }
 
-    /** Where only liars may be left of those who named the state, others have a newer one, and nobody needs more than the usual time. */
+    /** If all remaining donors may be faulty, the others have a newer state. Then nobody gets extra time. */
     private long patienceMicros() {
         return isNamedByACorrectOne() && !isACorrectOneLeft() ? usualMicros : patienceMicros;
     }
@@ -186,8 +187,7 @@ final class Download {
     }
 
     /**
-     * Where nothing is left to ask for, whoever has nothing to do is asked for what another has had the usual time for: however patient this
-     * replica has become, a liar that answers nothing holds up nobody who is asked as well.
+     * On an idle donor, if nothing is left to ask for: ask it for an overdue chunk. So a silent donor delays nobody.
      */
     private Optional<Repeat> repeat() {
         Optional<Integer> idle = donors.stream()
@@ -240,8 +240,8 @@ final class Download {
     }
 
     /**
-     * In turn, of those who may be asked for more. Whoever is late more often than another has one question at a time to change that.
-     * Nobody has more than an equal share, or who answers late and never too late would come to hold up all the rest.
+     * Asks donors in turn. A donor that is late more often gets one request at a time. None gets more than an equal
+     * share, so a slow one cannot hold up the rest.
      */
     private OptionalInt nextDonor() {
         int fewest = fewestMisses();

@@ -13,8 +13,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 
 /**
- * The giving half: answers from what was kept at stable checkpoints, one answer a question, whoever asks. Beside the newest states
- * it keeps the one that a peer is taking: at most {@link TransferSettings#donationsMax} in all.
+ * Serves the states of stable checkpoints. It keeps the newest ones and those that peers are fetching, at most {@link
+ * TransferSettings#donationsMax}.
  */
 final class SnapshotServer {
     /** What one peer is given in the time that it waits for an answer, in chunks. */

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.transfer;
 import com.google.common.collect.ImmutableSortedSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.Page;
 
 /**
@@ -31,13 +33,13 @@ public final class StateTransfer {
     private long wantedSequence;
     /** Of the last state that was taken: no other than a newer one is of use where the wanted one cannot be had. */
     private long takenSequence;
-    /** Who alone named what came to nothing: what only they name is not chosen at the next try. */
+    /** The only donors of a failed download. The next try ignores checkpoints that only they announce. */
     private Set<Integer> failed = ImmutableSortedSet.of();
 
     /** Of the time that a donor is given: nobody knows how long messages take. */
     private int doublings;
 
-    /** The same for what may be named by liars alone: they have no say in how long the others are waited for. */
+    /** The same for a checkpoint whose donors may all be faulty. They cannot lengthen the wait for others. */
     private int doublingsForFew;
 
     private boolean isAskingAnew;
@@ -53,7 +55,7 @@ public final class StateTransfer {
         this.donor = new SnapshotServer(settings, this::emit);
     }
 
-    /** A replica without memory looks for the newest state there is, whatever it holds itself. */
+    /** An amnesiac replica looks for the newest state. */
     public List<TransferEffect> start(long atMicros) {
         countsItself = false;
         return want(0, atMicros);
@@ -171,8 +173,8 @@ public final class StateTransfer {
     }
 
     /**
-     * Who has answered already is asked anew where the answers do not help. Whoever has the only certificate of a checkpoint
-     * may keep its state to itself: an older one that others give is better than none.
+     * Polls again if the answers do not help. The only holder of a certificate may withhold its state, so an older
+     * state is better than none.
      */
     private void askOn(CheckpointPoll answers) {
         Optional<Certificate> older = answers.highest(failed).filter(known -> known.sequence() > takenSequence);
@@ -204,7 +206,7 @@ public final class StateTransfer {
         }
     }
 
-    /** As many as may be liars are remembered together, or two of them could take turns. */
+    /** Remembers up to f donors together. Otherwise two faulty ones could take turns. */
     private Set<Integer> failedWith(Set<Integer> donors) {
         Set<Integer> all = ImmutableSortedSet.<Integer>naturalOrder()
                 .addAll(failed)
@@ -293,6 +295,57 @@ public final class StateTransfer {
         @Override
         public void gone(TransferMessage.Gone message) {
             download.ifPresent(running -> running.received(peer, message));
+        }
+    }
+
+    /** Which checkpoints the others have: one answer of each counts, the latest. */
+    static final class CheckpointPoll {
+        private final GroupSize group;
+        private final TreeMap<Integer, Optional<Certificate>> answers = new TreeMap<>();
+
+        CheckpointPoll(GroupSize group) {
+            this.group = group;
+        }
+
+        /** Takes an answer whose certificate was verified. */
+        void add(int replica, Optional<Certificate> newest) {
+            answers.put(replica, newest);
+        }
+
+        int size() {
+            return answers.size();
+        }
+
+        boolean hasAnswerOf(int replica) {
+            return answers.containsKey(replica);
+        }
+
+        /** The highest checkpoint that was named, not counting what certain replicas say, unless there are no others. */
+        Optional<Certificate> highest(Set<Integer> but) {
+            boolean areAll = but.containsAll(answers.keySet());
+            return answers.entrySet().stream()
+                    .filter(answer -> areAll || !but.contains(answer.getKey()))
+                    .flatMap(answer -> answer.getValue().stream())
+                    .reduce((first, second) -> first.sequence() >= second.sequence() ? first : second);
+        }
+
+        /** Of so many replicas one at least is correct. */
+        int oneCorrect() {
+            return group.oneCorrect();
+        }
+
+        /** The replicas that announced the checkpoint, and should have its state. */
+        List<Integer> donors(Certificate checkpoint) {
+            List<Integer> donors = new ArrayList<>();
+            for (Map.Entry<Integer, Optional<Certificate>> answer : answers.entrySet()) {
+                boolean isDonor = answer.getValue()
+                        .filter(known -> known.sequence() == checkpoint.sequence())
+                        .isPresent();
+                if (isDonor) {
+                    donors.add(answer.getKey());
+                }
+            }
+            return donors;
         }
     }
 }

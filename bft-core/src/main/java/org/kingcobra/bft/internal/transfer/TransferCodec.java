@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.transfer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
-import org.kingcobra.bft.internal.order.CertificateCodec;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.wire.AskChunkProto;
 import org.kingcobra.bft.internal.wire.FoundChunkProto;
 import org.kingcobra.bft.internal.wire.FoundManifestProto;
@@ -26,7 +26,7 @@ public final class TransferCodec {
         try {
             return Optional.of(decode(TransferMessageProto.parseFrom(bytes)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            return Optional.empty(); // whoever sends this is no replica of ours
+            return Optional.empty(); // The caller reports it as malformed.
         }
     }
 
@@ -56,7 +56,7 @@ public final class TransferCodec {
     private static TransferMessage newest(NewestCheckpointProto newest) {
         return new TransferMessage.NewestCheckpoint(
                 newest.hasCertificate()
-                        ? Optional.of(CertificateCodec.decode(newest.getCertificate())
+                        ? Optional.of(MessageCodec.decodeCertificate(newest.getCertificate())
                                 .orElseThrow(() -> new IllegalArgumentException("expected a certificate")))
                         : Optional.empty());
     }
@@ -79,7 +79,7 @@ public final class TransferCodec {
         @Override
         public void newestCheckpoint(TransferMessage.NewestCheckpoint message) {
             NewestCheckpointProto.Builder newest = NewestCheckpointProto.newBuilder();
-            message.certificate().ifPresent(known -> newest.setCertificate(CertificateCodec.encode(known)));
+            message.certificate().ifPresent(known -> newest.setCertificate(MessageCodec.encode(known)));
             encoded.setNewestCheckpoint(newest);
         }
 

@@ -14,10 +14,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /**
-     * To all others, since too few of them name it to be sure that one of them is correct: whoever has come to the state can give it as soon
-     * as it knows that a quorum has signed it.
-     */
+    /** Sends a certificate to all, because at most f announced it. Its signers can then serve the state. */
     record Show(Certificate checkpoint) implements TransferEffect {
         @Override
         public void visit(Visitor visitor) {
@@ -41,7 +38,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /** A donor gave what the certificate contradicts. Over an authenticated link only a liar does; nobody else can see it. */
+    /** A donor sent what the certificate contradicts. It is faulty, but this replica cannot prove that. */
     record Suspect(int donor, String why) implements TransferEffect {
         @Override
         public void visit(Visitor visitor) {

@@ -15,6 +15,7 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;

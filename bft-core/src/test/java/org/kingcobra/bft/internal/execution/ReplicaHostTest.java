@@ -19,6 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.HostState.EventNumbers;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;

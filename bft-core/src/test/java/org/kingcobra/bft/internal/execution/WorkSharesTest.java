@@ -15,6 +15,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.BatchExecution.WorkShares;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;

@@ -21,7 +21,7 @@ import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.order.LogRecord;
 import org.kingcobra.bft.internal.order.LogRecordCodec;
-import org.kingcobra.bft.model.BrokenInvariantError;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 class ReplicaLogTest extends LogScene {
     @Test

@@ -19,6 +19,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.Digest;
 
 /** What a replica sends whoever is behind, what it takes from others, and where its log begins. */

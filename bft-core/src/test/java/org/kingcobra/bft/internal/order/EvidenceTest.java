@@ -111,9 +111,9 @@ class EvidenceTest {
         for (Evidence evidence : List.of(
                 new ForgedEnvelope(proposal, FORGED, 1),
                 new Equivocation(first, vote(2, SignedKind.WRITE, 0, 1, TWO)))) {
-            assertEquals(Optional.of(evidence), EvidenceCodec.decode(EvidenceCodec.encode(evidence)));
+            assertEquals(Optional.of(evidence), MessageCodec.decodeEvidence(MessageCodec.encode(evidence)));
         }
-        assertEquals(Optional.empty(), EvidenceCodec.decode(ByteString.EMPTY));
-        assertEquals(Optional.empty(), EvidenceCodec.decode(ByteString.copyFromUtf8("no evidence")));
+        assertEquals(Optional.empty(), MessageCodec.decodeEvidence(ByteString.EMPTY));
+        assertEquals(Optional.empty(), MessageCodec.decodeEvidence(ByteString.copyFromUtf8("no evidence")));
     }
 }

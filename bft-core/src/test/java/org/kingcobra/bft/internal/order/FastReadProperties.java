@@ -16,6 +16,7 @@ import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.internal.order.FastRead.Answer;
 import org.kingcobra.bft.internal.order.FastRead.Next;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 

@@ -20,8 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.BrokenInvariantError;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 /** Restarts with memory and without, leaders, and memberships that follow on each other. */
 class IncarnationsTest {

@@ -14,7 +14,7 @@ import static org.kingcobra.bft.internal.order.Scene.vote;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.BrokenInvariantError;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 /** What a replica keeps about sequences: it refuses what an own bug would do to it. */
 class InstancesTest {

@@ -19,6 +19,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
 import org.kingcobra.bft.model.Digest;
 
 /** From regency 0 to regency 1, which replica 1 leads, and further; patience is 1000 us. */

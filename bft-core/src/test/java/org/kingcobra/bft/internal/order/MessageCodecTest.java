@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.internal.wire.SlotProto;
@@ -133,14 +134,14 @@ class MessageCodecTest {
 
     @Test
     void aCertificateNamesEachReplicaOnceWithOneSignature() {
-        CertificateProto good = CertificateCodec.encode(DECISION);
-        assertEquals(Optional.of(DECISION), CertificateCodec.decode(good));
+        CertificateProto good = MessageCodec.encode(DECISION);
+        assertEquals(Optional.of(DECISION), MessageCodec.decodeCertificate(good));
         assertEquals(
                 Optional.empty(),
-                CertificateCodec.decode(good.toBuilder().addReplicas(1).build()));
+                MessageCodec.decodeCertificate(good.toBuilder().addReplicas(1).build()));
         assertEquals(
                 Optional.empty(),
-                CertificateCodec.decode(good.toBuilder()
+                MessageCodec.decodeCertificate(good.toBuilder()
                         .addReplicas(2)
                         .addSignatures(ByteString.EMPTY)
                         .build()));

@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

@@ -17,8 +17,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.BrokenInvariantError;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 /** What a replica keeps about leaders, about waiting envelopes and about who sits where. */
 class RegenciesAndPoolTest {

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

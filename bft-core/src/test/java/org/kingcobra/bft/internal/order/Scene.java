@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

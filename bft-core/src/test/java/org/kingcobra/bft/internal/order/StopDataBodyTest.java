@@ -68,12 +68,12 @@ class StopDataBodyTest {
 
     @Test
     void aCertificateWithASignatureThatIsTooLongDecodesToNothing() {
-        CertificateProto made = CertificateCodec.encode(locked(1));
+        CertificateProto made = MessageCodec.encode(locked(1));
         ByteString longer = made.getSignatures(0).concat(ByteString.copyFrom(new byte[1]));
-        assertTrue(CertificateCodec.decode(made).isPresent());
+        assertTrue(MessageCodec.decodeCertificate(made).isPresent());
         assertEquals(
                 Optional.empty(),
-                CertificateCodec.decode(
+                MessageCodec.decodeCertificate(
                         made.toBuilder().setSignatures(0, longer).build()));
     }
 

@@ -30,7 +30,7 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.order.Replica;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.model.Digest;

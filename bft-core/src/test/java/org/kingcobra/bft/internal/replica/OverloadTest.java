@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.order.Admission;
-import org.kingcobra.bft.internal.order.Admission.Outcome;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.order.Admitting.Admission.Outcome;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Identity;
 

@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
-import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;

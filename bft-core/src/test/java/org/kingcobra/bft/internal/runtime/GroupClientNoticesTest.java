@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.order.FastRead;
-import org.kingcobra.bft.internal.order.ReadMark;
+import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
