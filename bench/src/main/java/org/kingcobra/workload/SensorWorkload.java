@@ -13,7 +13,7 @@ import org.kingcobra.fusion.service.ReadingLimits;
 import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Actor;

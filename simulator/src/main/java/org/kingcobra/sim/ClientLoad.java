@@ -2,6 +2,7 @@ package org.kingcobra.sim;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.workload.Size;
 
 /**
@@ -46,5 +47,26 @@ public record ClientLoad(int clients, int operationsPerClient, int operationsPer
 
     public ClientLoad withOperations(int perClient) {
         return new ClientLoad(clients, perClient, operationsPerEnvelope, thinkMicros);
+    }
+
+    /**
+     * How fast a {@link SimClient} is.
+     *
+     * @param thinkMeanMicros from one envelope to the next, on average
+     * @param retryMicros how long it waits before it sends again; doubles each time
+     * @param retryMaxMicros and goes no further
+     * @param envelopesInFlight that it awaits at a time
+     */
+    record ClientPace(long thinkMeanMicros, long retryMicros, long retryMaxMicros, int envelopesInFlight) {
+        /** How long it waits for the answers to a fast read before it asks again. */
+        long readMicros() {
+            return retryMicros / 8;
+        }
+
+        /** Patient enough for a leader to be replaced before it sends again. */
+        static ClientPace of(long thinkMeanMicros, OrderSettings settings) {
+            long retryMicros = 2 * settings.leaderTimeoutMicros();
+            return new ClientPace(thinkMeanMicros, retryMicros, 8 * retryMicros, 2);
+        }
     }
 }

@@ -21,9 +21,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.kernel.Keys;
+import org.kingcobra.sim.kernel.Keys.RealKeys;
+import org.kingcobra.sim.kernel.Keys.SimKeys;
 import org.kingcobra.sim.kernel.RandomStream;
-import org.kingcobra.sim.kernel.RealKeys;
-import org.kingcobra.sim.kernel.SimKeys;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Workload;
 

@@ -2,6 +2,7 @@ package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
@@ -25,7 +27,9 @@ import org.kingcobra.sim.check.Check.Summarised;
 import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.check.Checks;
 import org.kingcobra.sim.check.Facts;
+import org.kingcobra.sim.check.Facts.SeatView;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.kernel.SimDisk;
 
 /** Tells the invariants what happens in a group, and the group what they find. */
 final class RunChecks implements Observer {
@@ -196,6 +200,67 @@ final class RunChecks implements Observer {
         if (!group.isByzantine(seat)) {
             group.violate(
                     new Violation("I0", atMicros, seat, group.replica(seat).executed(), "own bug: " + what));
+        }
+    }
+
+    /** The seats of a group as its invariants see them. */
+    static final class GroupSeats implements SeatView {
+        private final SimGroup group;
+
+        GroupSeats(SimGroup group) {
+            this.group = group;
+        }
+
+        @Override
+        public boolean isFaulty(int seat) {
+            return group.isFaulty(seat);
+        }
+
+        @Override
+        public boolean isByzantine(int seat) {
+            return group.isByzantine(seat);
+        }
+
+        @Override
+        public boolean isAccountable(int seat) {
+            return group.isAccountable(seat);
+        }
+
+        @Override
+        public Optional<Slot> regency(int seat) {
+            SimReplica replica = group.replica(seat);
+            return replica.takesPart() ? replica.regency() : Optional.empty();
+        }
+
+        @Override
+        public boolean keepsProposal(int seat, long sequence) {
+            return group.replica(seat)
+                    .order()
+                    .filter(order -> order.keepsProposal(sequence))
+                    .isPresent();
+        }
+
+        @Override
+        public boolean judgesProposal(int seat, long sequence) {
+            return group.replica(seat)
+                    .order()
+                    .filter(order -> order.judgesProposal(sequence))
+                    .isPresent();
+        }
+
+        @Override
+        public long clockMicros(int seat) {
+            return group.clock(seat).nowMicros();
+        }
+
+        @Override
+        public boolean isSpent(int seat, ByteString envelope) {
+            return group.replica(seat).isSpent(envelope);
+        }
+
+        @Override
+        public SimDisk disk(int seat) {
+            return group.disk(seat);
         }
     }
 }

@@ -1,6 +1,7 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,7 +15,6 @@ import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Read;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.kernel.TraceHash;
 
 /** What happens in a run: told to those who watch, and kept as a hash and as what was violated. */
 final class RunLog {
@@ -115,5 +115,58 @@ final class RunLog {
     /** Of everything that has happened; to be asked for once, at the end. */
     Digest traceHash() {
         return trace.digest();
+    }
+
+    /** What a trace tells of; the codes are part of its hash. */
+    enum TraceEvent {
+        PASSED(1),
+        EXECUTED(2),
+        RESTORED(3),
+        REPORTED(4),
+        CRASHED(5),
+        RESTARTED(6),
+        ANSWERED(7),
+        READ(8),
+        BLAMED(9),
+        VIOLATED(10);
+
+        final int code;
+
+        TraceEvent(int code) {
+            this.code = code;
+        }
+    }
+
+    /** A digest over everything that happened in a run, in order: equal runs have equal ones, on every machine. */
+    static final class TraceHash {
+        private static final int EVENT_BYTES = 5 * Long.BYTES;
+        private static final int EVENTS_BUFFERED = 128;
+
+        private final Digest.Hasher hasher = Digest.hasher();
+        private final ByteBuffer events = ByteBuffer.allocate(EVENT_BYTES * EVENTS_BUFFERED);
+
+        /** One thing that happened: when, of which kind, to whom, and two numbers that tell it from others of the kind. */
+        void add(long atMicros, int kind, int node, long first, long second) {
+            if (!events.hasRemaining()) {
+                flush();
+            }
+            events.putLong(atMicros).putLong(kind).putLong(node).putLong(first).putLong(second);
+        }
+
+        private void flush() {
+            hasher.add(events.flip());
+            events.clear();
+        }
+
+        void add(ByteString bytes) {
+            flush();
+            hasher.addSized(bytes);
+        }
+
+        /** To be asked for once, at the end. */
+        Digest digest() {
+            flush();
+            return hasher.digest();
+        }
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -15,6 +16,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.sim.ClientLoad.ClientPace;
+import org.kingcobra.sim.Scenario.Deployment;
+import org.kingcobra.sim.SimReport.Marks;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.kernel.EventQueue;
@@ -35,11 +39,6 @@ final class SimGroup {
         }
     }
 
-    /** May do something to a node that has just sent a message. */
-    interface SendListener {
-        void sent(int from, SimMessage message);
-    }
-
     private final EventQueue queue = new EventQueue();
     private final SimNetwork<SimMessage> network;
     private final long seed;
@@ -55,7 +54,7 @@ final class SimGroup {
     private final TreeSet<Integer> notDone = new TreeSet<>();
     private final FaultySeats faulty =
             new FaultySeats(seat -> replicas.get(seat).seatedForGood());
-    private SendListener afterSending = (from, message) -> {};
+    private BiConsumer<Integer, SimMessage> afterSending = (from, message) -> {};
     private long highestExecuted;
     private final Marks marks = new Marks();
     private final RunLog log = new RunLog(queue::nowMicros);
@@ -145,7 +144,7 @@ final class SimGroup {
     }
 
     /** What is done as soon as somebody has said something, while it is on its way. */
-    void afterSending(SendListener listener) {
+    void afterSending(BiConsumer<Integer, SimMessage> listener) {
         afterSending = listener;
     }
 
@@ -268,7 +267,7 @@ final class SimGroup {
             return;
         }
         log.restarts(seat, found);
-        DiskOutcomes.leave(disks.get(seat), found);
+        found.applyTo(disks.get(seat));
         if (found.forgetsVotes()) {
             faulty.forgets(seat, replicas.get(seat).latestIncarnation());
         }
@@ -365,7 +364,7 @@ final class SimGroup {
             return; // in the middle of what it said
         }
         log.sent(from, to, message);
-        afterSending.sent(from, message);
+        afterSending.accept(from, message);
         network.send(from, to, message);
     }
 

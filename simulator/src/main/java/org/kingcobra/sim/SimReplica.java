@@ -30,6 +30,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Facts;
 import org.kingcobra.sim.kernel.SimClock;
+import org.kingcobra.sim.kernel.SimClock.BusyPeriods;
 import org.kingcobra.sim.kernel.SimDisk;
 
 /** One replica in a simulation: the one that production runs, on simulated links and time. */
@@ -56,7 +57,7 @@ final class SimReplica {
     private final ReplyRoute replies;
     private Digest latestIncarnation = Digest.ZERO;
     private long runs;
-    private final Inbox inbox;
+    private final BusyPeriods inbox;
     private long wakeAtMicros = Long.MAX_VALUE;
 
     /** @param disk where its log is */
@@ -66,7 +67,7 @@ final class SimReplica {
         this.group = group;
         this.seat = seat;
         this.clock = group.clock(seat);
-        this.inbox = new Inbox(clock, group.random("inbox " + seat));
+        this.inbox = new BusyPeriods(clock, group.random("inbox " + seat));
         this.teller = new ClockTeller(group, seat);
         this.replies = new ReplyRoute(group, seat, teller);
         this.validation = new HostValidation(group.parties().envelopes(), () -> node().host());

@@ -3,7 +3,9 @@ package org.kingcobra.sim;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
@@ -42,5 +44,43 @@ public record SimReport(
 
     public boolean isClean() {
         return violations.isEmpty();
+    }
+
+    /** How often each {@link Mark} was reached. One thread. */
+    public static final class Marks {
+        private final EnumMap<Mark, Long> counts = new EnumMap<>(Mark.class);
+
+        public void reach(Mark mark) {
+            reach(mark, 1);
+        }
+
+        /** So many times; not at all if that is 0. */
+        public void reach(Mark mark, long times) {
+            if (times > 0) {
+                counts.merge(mark, times, Math::addExact);
+            }
+        }
+
+        public void addAll(Marks others) {
+            others.counts.forEach(this::reach);
+        }
+
+        public boolean has(Mark mark) {
+            return counts.containsKey(mark);
+        }
+
+        public long count(Mark mark) {
+            return counts.getOrDefault(mark, 0L);
+        }
+
+        /** Those that were reached. */
+        public Map<Mark, Long> counts() {
+            return new EnumMap<>(counts);
+        }
+
+        @Override
+        public String toString() {
+            return counts.toString();
+        }
     }
 }

@@ -72,5 +72,5 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_CYCLES =
-            slices().matching("org.kingcobra.sim.(*)..").should().beFreeOfCycles();
+            slices().matching("org.kingcobra.(**)").should().beFreeOfCycles();
 }

@@ -17,7 +17,7 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Script;
+import org.kingcobra.sim.workload.Actor.Script;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;

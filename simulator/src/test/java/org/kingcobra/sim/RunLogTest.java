@@ -10,10 +10,11 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.RunLog.TraceEvent;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.kernel.Keys.SimKeys;
 import org.kingcobra.sim.kernel.RandomStream;
-import org.kingcobra.sim.kernel.SimKeys;
 
 /** Runs in which something else happens have another hash. */
 class RunLogTest {

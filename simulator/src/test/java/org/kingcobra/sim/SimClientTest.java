@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.sim.ClientLoad.ClientPace;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;

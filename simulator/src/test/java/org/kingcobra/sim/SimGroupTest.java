@@ -13,6 +13,8 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
 import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.sim.ClientLoad.ClientPace;
+import org.kingcobra.sim.Scenario.Deployment;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.workload.Size;

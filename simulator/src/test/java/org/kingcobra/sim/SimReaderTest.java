@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.sim.ClientLoad.ClientPace;
 import org.kingcobra.sim.check.Check.Read;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.workload.Size;

@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.ClientLoad.ClientPace;
 import org.kingcobra.sim.byzantine.TwinScenario;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Behaviour;

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.Determinism;
+import org.kingcobra.sim.check.StateComparison.Determinism;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;

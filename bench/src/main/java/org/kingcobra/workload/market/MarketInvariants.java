@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.workload.market.CheatBook.Proven;

@@ -19,7 +19,7 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Actor;

@@ -3,12 +3,15 @@ package org.kingcobra.workload.market;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
@@ -19,6 +22,7 @@ import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.PaymentSlip;
+import org.kingcobra.mac.Purse;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.ClientProgram;
 import org.kingcobra.sim.workload.Setting;
@@ -180,5 +184,35 @@ final class Participant extends ClientProgram {
     @Override
     protected RequestedOperation harmlessQuestion() {
         return new RequestedOperation(Ledger.TAG, LedgerCommands.supply());
+    }
+
+    /** What one device of somebody keeps over a crash: what its client classes have written down. */
+    static final class Device {
+        private static final class Memory implements ClientMemory {
+            private final List<ByteString> entries = new ArrayList<>();
+
+            @Override
+            public List<ByteString> read() {
+                return List.copyOf(entries);
+            }
+
+            @Override
+            public void append(ByteString entry) {
+                entries.add(entry);
+            }
+
+            @Override
+            public void replace(List<ByteString> others) {
+                entries.clear();
+                entries.addAll(others);
+            }
+        }
+
+        private final Memory purse = new Memory();
+
+        /** To be called before the client classes are made. */
+        void open(Client client) {
+            Purse.open(client, purse);
+        }
     }
 }

@@ -18,8 +18,8 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
-import org.kingcobra.sim.fault.DiskFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.Occasion;
 
 class SimCommandsTest {

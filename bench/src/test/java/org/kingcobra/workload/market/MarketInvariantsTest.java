@@ -32,7 +32,7 @@ import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.wire.HoldReply;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.sim.check.Check.Executed;
-import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violations;
 
 /** The services and the book of promises; where the two are told of different things, that is seen. */

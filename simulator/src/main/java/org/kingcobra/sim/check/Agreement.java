@@ -2,11 +2,21 @@ package org.kingcobra.sim.check;
 
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.StateComparison.Bytes;
 
 /** I1: at equal sequences, correct replicas have equal chain heads and equal states. */
 final class Agreement implements Check {
@@ -109,5 +119,144 @@ final class Agreement implements Check {
 
     private void add(long atMicros, int seat, long sequence, String what) {
         findings.add(new Violation(ID, atMicros, seat, sequence, what));
+    }
+
+    /** Says in which command two replicas first came to different results. */
+    static final class Divergence {
+        private final Executed one;
+        private final Executed other;
+
+        /** @param one the execution that was there first */
+        private Divergence(Executed one, Executed other) {
+            this.one = one;
+            this.other = other;
+        }
+
+        static String between(Executed one, Executed other) {
+            return new Divergence(one, other).describe();
+        }
+
+        private String describe() {
+            if (!one.envelopes().equals(other.envelopes())) {
+                return "replica " + other.seat() + " executed a batch of "
+                        + other.envelopes().size() + " envelopes, replica " + one.seat() + " another one of "
+                        + one.envelopes().size();
+            }
+            List<Execution.Answer> ones = one.execution().leaves();
+            List<Execution.Answer> others = other.execution().leaves();
+            int command = 0;
+            for (int i = 0; i < Math.min(ones.size(), others.size()); i++) {
+                Leaf first = parse(ones.get(i).leaf());
+                Leaf second = parse(others.get(i).leaf());
+                if (!first.equals(second)) {
+                    return inLeaf(first, second, command);
+                }
+                command += first.getReply().getResultsCount();
+            }
+            return ones.size() == others.size()
+                    ? "replica " + other.seat() + " executed the same batch as replica " + one.seat()
+                            + ", behind another history"
+                    : "replica " + other.seat() + " answered " + others.size() + " times to the same batch, replica "
+                            + one.seat() + " " + ones.size() + " times";
+        }
+
+        private String inLeaf(Leaf first, Leaf second, int commandsBefore) {
+            EnvelopeReply ones = first.getReply();
+            EnvelopeReply others = second.getReply();
+            for (int i = 0; i < Math.min(ones.getResultsCount(), others.getResultsCount()); i++) {
+                OperationResult result = ones.getResults(i);
+                OperationResult another = others.getResults(i);
+                if (!result.equals(another)) {
+                    return "command " + (commandsBefore + i) + " of equal batches, operation "
+                            + (ones.getFirstOperation() + i) + " of client " + abbreviated(ones.getClient())
+                            + ", is the first to differ: replica " + one.seat() + " came to " + text(result, another)
+                            + ", replica "
+                            + other.seat() + " to " + text(another, result)
+                            + "; the service is not deterministic or its snapshot is not all of it, and neither replica is to blame";
+                }
+            }
+            ByteString told = first.toByteString();
+            ByteString toldByOther = second.toByteString();
+            return "replica " + one.seat() + " told its subscribers or client " + Bytes.shown(told, toldByOther)
+                    + ", replica " + other.seat() + " " + Bytes.shown(toldByOther, told) + ", after equal batches";
+        }
+
+        /** What of a result tells it from another one. */
+        static String text(OperationResult result, OperationResult another) {
+            return (result.getEffective() ? "" : "refused ")
+                    + (result.getStatus() == 0 ? "" : "status " + result.getStatus() + " ")
+                    + Bytes.shown(result.getResult(), another.getResult());
+        }
+
+        static String abbreviated(ByteString client) {
+            return HexFormat.of()
+                    .formatHex(client.substring(0, Math.min(client.size(), 4)).toByteArray());
+        }
+
+        private static Leaf parse(ByteString leaf) {
+            try {
+                return Leaf.parseFrom(leaf);
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+            }
+        }
+    }
+
+    /**
+     * The other half of I1: no correct replica's state turns out to be another than a quorum's; and where a service that is not
+     * deterministic has brought one to that, it is given the quorum's before the end (I9).
+     */
+    static final class Repair implements Check {
+        private final Facts facts;
+        private final Violations findings;
+        private final TreeMap<Integer, Long> divergedAt = new TreeMap<>();
+
+        Repair(Facts facts, Violations findings) {
+            this.facts = facts;
+            this.findings = findings;
+        }
+
+        @Override
+        public void diverged(long atMicros, int seat, long sequence) {
+            divergedAt.put(seat, sequence);
+            findings.add(new Violation(
+                    "I1",
+                    atMicros,
+                    seat,
+                    sequence,
+                    "replica " + seat + " has diverged from a quorum, and has noticed"));
+        }
+
+        @Override
+        public void restored(Restored event) {
+            divergedAt.computeIfPresent(
+                    event.seat(), (seat, sequence) -> event.sequence() >= sequence ? null : sequence);
+        }
+
+        /** Where its own state is that of a later checkpoint it has come right by itself. */
+        @Override
+        public void stabilised(long atMicros, int seat, long sequence) {
+            divergedAt.computeIfPresent(seat, (unused, diverged) -> sequence > diverged ? null : diverged);
+        }
+
+        /** It begins again with what its disk holds, and notices again if that is wrong. */
+        @Override
+        public void crashed(long atMicros, int seat) {
+            divergedAt.remove(seat);
+        }
+
+        @Override
+        public void ended(Ending event) {
+            divergedAt.forEach((seat, sequence) -> {
+                if (facts.isCorrect(seat)) {
+                    findings.add(new Violation(
+                            "I9",
+                            event.atMicros(),
+                            seat,
+                            sequence,
+                            "replica " + seat + " has diverged and was never given the state of the others"));
+                }
+            });
+        }
     }
 }

@@ -17,6 +17,15 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
+import org.kingcobra.sim.check.Accountability.Accuracy;
+import org.kingcobra.sim.check.Accountability.Blame;
+import org.kingcobra.sim.check.Agreement.Repair;
+import org.kingcobra.sim.check.ClientChecks.Liveness;
+import org.kingcobra.sim.check.ClientChecks.Permanence;
+import org.kingcobra.sim.check.ClientChecks.RealTimeOrder;
+import org.kingcobra.sim.check.ClientChecks.Replies;
+import org.kingcobra.sim.check.History.SignedEnvelopes;
+import org.kingcobra.sim.check.Model.Order;
 
 /**
  * All invariants of a run, told of everything that happens. What faulty replicas say about themselves is not passed on: nothing is promised
@@ -39,7 +48,7 @@ public final class Checks implements Check {
 
     private final Facts facts;
     private final Violations findings = new Violations();
-    private final Asked asked = new Asked();
+    private final SignedEnvelopes asked = new SignedEnvelopes();
 
     /** For each event, the invariants that override its method: most ignore most events. Never iterated. */
     private final Map<String, List<Check>> listeners = new HashMap<>();

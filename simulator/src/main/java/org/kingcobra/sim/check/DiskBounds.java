@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
-import org.kingcobra.sim.kernel.DiskUse;
 import org.kingcobra.sim.kernel.SimDisk;
+import org.kingcobra.sim.kernel.SimDisk.DiskUse;
 
 /**
  * I13 of disks: what is not needed any more goes, and what is needed is not written over and over.

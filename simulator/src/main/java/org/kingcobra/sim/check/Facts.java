@@ -9,8 +9,10 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.sim.kernel.SimDisk;
 
 /**
  * What is known of a run beforehand.
@@ -68,5 +70,35 @@ public record Facts(
     /** One for each checkpoint on that way, and the one that it begins with; for others the newest two, and one that each is taking. */
     long statesMax() {
         return openMax() / settings.checkpointInterval() + 1 + TransferSettings.donationsMax(replicas);
+    }
+
+    /** What can be seen of a group's seats at the moment. */
+    public interface SeatView {
+        /** Whether it counts against f: it misbehaves, or has forgotten what it may have voted. */
+        boolean isFaulty(int seat);
+
+        /** Whether it misbehaves, or will. */
+        boolean isByzantine(int seat);
+
+        /** Whether it neither misbehaves nor has been deceived by its disk about what it has said before. */
+        boolean isAccountable(int seat);
+
+        /** The regency that it is in, as slot 0 of it; none while it is down or takes no part. */
+        Optional<Slot> regency(int seat);
+
+        /** Whether it would keep a proposal for a sequence by the leader of its regency, having none. */
+        boolean keepsProposal(int seat, long sequence);
+
+        /** Whether it would judge it at once, too. */
+        boolean judgesProposal(int seat, long sequence);
+
+        /** What its own clock shows. */
+        long clockMicros(int seat);
+
+        /** Whether nothing of an envelope is left to be executed there. */
+        boolean isSpent(int seat, ByteString envelope);
+
+        /** Its disk. */
+        SimDisk disk(int seat);
     }
 }

@@ -1,11 +1,15 @@
 package org.kingcobra.sim.check;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Check.Signed;
 
 /** What correct replicas have executed: for each sequence what the first of them made of it. */
 final class History {
@@ -38,5 +42,18 @@ final class History {
 
     Optional<Executed> at(long sequence) {
         return Optional.ofNullable(bySequence.get(sequence));
+    }
+
+    /** All envelopes that their clients have signed. What is none of these was signed by nobody. */
+    static final class SignedEnvelopes {
+        private final Map<ByteString, Signed> byBytes = new HashMap<>(); // never iterated
+
+        void add(Signed event) {
+            byBytes.putIfAbsent(event.envelope().bytes(), event);
+        }
+
+        Optional<Signed> find(ByteString envelope) {
+            return Optional.ofNullable(byBytes.get(envelope));
+        }
     }
 }

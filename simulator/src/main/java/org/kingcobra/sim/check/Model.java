@@ -2,12 +2,14 @@ package org.kingcobra.sim.check;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;
@@ -58,5 +60,14 @@ public interface Model {
             thrown.accept(command.operation(), bugInTheService);
             return ServiceFailure.reply(bugInTheService, false);
         }
+    }
+
+    /** The order in which a group has executed operations. */
+    interface Order {
+        /** The last batch of which everything was told; below 0 once the group has left the order. */
+        long lastSequence();
+
+        /** The place of an operation among all that were executed; empty if it was not, or another under its number. */
+        OptionalLong placeOf(OperationId id, RequestedOperation operation);
     }
 }

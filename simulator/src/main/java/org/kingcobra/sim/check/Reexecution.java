@@ -21,6 +21,9 @@ import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.check.Agreement.Divergence;
+import org.kingcobra.sim.check.History.SignedEnvelopes;
+import org.kingcobra.sim.check.Model.Order;
 
 /**
  * I2, I3 and the replicas' half of I6: executes the group's history once more, in order, by the plain rules of {@link Windows} and
@@ -37,7 +40,7 @@ final class Reexecution implements Check, Order {
 
     private static final long NOTHING = -1;
 
-    private final Asked asked;
+    private final SignedEnvelopes asked;
     private final History history;
     private final Services services;
     private final Violations findings;
@@ -45,7 +48,7 @@ final class Reexecution implements Check, Order {
     private Optional<Violation> suspicion = Optional.empty();
     private boolean stopped;
 
-    Reexecution(Asked asked, History history, Services services, Violations findings) {
+    Reexecution(SignedEnvelopes asked, History history, Services services, Violations findings) {
         this.asked = asked;
         this.history = history;
         this.services = services;

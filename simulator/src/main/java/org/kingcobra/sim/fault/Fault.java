@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
 import java.util.List;
+import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /**

@@ -108,4 +108,14 @@ public enum FaultKind {
             return CLIENT;
         }
     };
+
+    /** What ails the disk of a running replica. */
+    public enum DiskFaultKind {
+        /** No room for anything more. */
+        FULL,
+        /** Writes fail. */
+        FAILING,
+        /** A sync takes a hundred times as long. */
+        SLOW
+    }
 }

@@ -3,14 +3,17 @@ package org.kingcobra.sim.fault;
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /** For each fault some that do less, the mildest first; whoever tries them again and again comes to an end. */
-final class FaultSimplifier implements Fault.Cases<List<Fault>> {
+public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
     /** Round enough for people. */
     private static final long SHORT_MICROS = 1_000;
 
-    static List<Fault> than(Fault fault) {
+    private FaultSimplifier() {}
+
+    public static List<Fault> simpler(Fault fault) {
         List<Fault> milder = new ArrayList<>(fault.match(new FaultSimplifier()));
         milder.addAll(shorter(fault));
         return milder;

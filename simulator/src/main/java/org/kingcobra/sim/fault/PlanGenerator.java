@@ -16,6 +16,7 @@ import org.kingcobra.sim.fault.Fault.Pause;
 import org.kingcobra.sim.fault.Fault.Restart;
 import org.kingcobra.sim.fault.Fault.Skew;
 import org.kingcobra.sim.fault.Fault.Twins;
+import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.Workload;
 

@@ -3,24 +3,38 @@ package org.kingcobra.sim.junit;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableList;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Mark;
-import org.kingcobra.sim.Marks;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.Shrinker;
 import org.kingcobra.sim.SimReport;
+import org.kingcobra.sim.SimReport.Marks;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.StateComparison;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.fault.Shrinker;
+import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.timeline.HtmlTimeline;
 import org.kingcobra.sim.timeline.ReportText;
 import org.kingcobra.sim.timeline.Timeline;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** Runs the schedules of one test. */
@@ -126,5 +140,120 @@ final class SimRuns {
         lines.add("replay: @SimTest(replay = \"" + report.scenario() + "\")");
         lines.add("timeline: " + page.write(HtmlTimeline.of(report, timeline)));
         return new AssertionError(String.join("\n", lines));
+    }
+
+    /** Where the page about a failed test goes: beside the test report. */
+    static final class ReportPage {
+        /** Names another folder. */
+        static final String FOLDER_PROPERTY = "kingcobra.sim.reports";
+
+        /** Where Maven and Gradle put reports, below the folder in which tests run; looked for in this order. */
+        private static final List<String> BUILD_FOLDERS = List.of("target", "build");
+
+        private static final List<String> REPORT_FOLDERS = List.of("surefire-reports", "reports");
+
+        private final String name;
+
+        ReportPage(String name) {
+            this.name = name.replaceAll("[^A-Za-z0-9_.-]", "_");
+        }
+
+        /** Returns where it is, or why it is not. */
+        String write(String html) {
+            try {
+                Path folder = folder();
+                Files.createDirectories(folder);
+                return Files.writeString(folder.resolve(name + ".html"), html).toString();
+            } catch (IOException e) {
+                return "not written: " + e;
+            }
+        }
+
+        private static Path folder() {
+            String wanted = System.getProperty(FOLDER_PROPERTY, "");
+            if (!wanted.isEmpty()) {
+                return Path.of(wanted);
+            }
+            for (int i = 0; i < BUILD_FOLDERS.size(); i++) {
+                Path build = Path.of(BUILD_FOLDERS.get(i));
+                if (Files.isDirectory(build)) {
+                    return build.resolve(REPORT_FOLDERS.get(i));
+                }
+            }
+            return Path.of(System.getProperty("java.io.tmpdir"));
+        }
+    }
+
+    /**
+     * A test's workload, with what is looked at in tests alone.
+     *
+     * @param copies the same with other classes, for the replicas in turn; none if they share those of the test
+     * @param comparedEvery so many sequences the states of replicas are compared
+     */
+    record TestedWorkload(Workload own, List<Workload> copies, int comparedEvery) implements Workload {
+        TestedWorkload {
+            copies = ImmutableList.copyOf(copies);
+        }
+
+        @Override
+        public String name() {
+            return own.name();
+        }
+
+        @Override
+        public Size size() {
+            return own.size();
+        }
+
+        @Override
+        public boolean needsTime() {
+            return own.needsTime();
+        }
+
+        @Override
+        public Workload sized(Size size) {
+            List<Workload> sized =
+                    copies.stream().map(workload -> workload.sized(size)).toList();
+            return new TestedWorkload(own.sized(size), sized, comparedEvery);
+        }
+
+        @Override
+        public Session begin(Setting setting) {
+            Session session = own.begin(setting);
+            List<Session> others = copies.isEmpty()
+                    ? List.of(session)
+                    : copies.stream().map(workload -> workload.begin(setting)).toList();
+            return new Session() {
+                private int incarnations;
+
+                @Override
+                public List<Mount> mounts() {
+                    return others.get(incarnations++ % others.size()).mounts();
+                }
+
+                @Override
+                public Actor actor(int client, RandomStream random) {
+                    return session.actor(client, random);
+                }
+
+                @Override
+                public long epochMicros(long passedMicros) {
+                    return session.epochMicros(passedMicros);
+                }
+
+                @Override
+                public Model model() {
+                    return session.model();
+                }
+
+                @Override
+                public List<Check> invariants(Violations findings, Order order) {
+                    return ImmutableList.<Check>builder()
+                            .add(new StateComparison(comparedEvery, findings))
+                            .addAll(session.invariants(findings, order))
+                            .build();
+                }
+            };
+        }
     }
 }

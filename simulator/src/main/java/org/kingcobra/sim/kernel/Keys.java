@@ -1,6 +1,15 @@
 package org.kingcobra.sim.kernel;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /** The keys of a run, and what their signatures are checked with. */
@@ -10,4 +19,129 @@ public interface Keys extends SignatureCheck {
 
     /** An identity with the public key of a real one, whose signatures are of this run's kind. */
     Identity known(Identity real);
+
+    /** Those of production, from a seed: what is signed is the same in every run, and takes its time. */
+    final class RealKeys implements Keys {
+        private record Claim(ClientId signer, Digest digest, ByteString signature) {}
+
+        /** Verification is a pure function, so one result serves all simulated nodes. Never iterated. */
+        private final Map<Claim, Boolean> verified = new HashMap<>();
+
+        private final RandomStream random;
+        private final Ed25519 signatures = Ed25519.fastest();
+
+        public RealKeys(RandomStream random) {
+            this.random = random;
+        }
+
+        @Override
+        public Identity identity(String name) {
+            return Identities.fromSeed(Digest.hasher()
+                    .addSized(ByteString.copyFromUtf8(name))
+                    .add(random.nextLong())
+                    .digest()
+                    .bytes());
+        }
+
+        @Override
+        public Identity known(Identity real) {
+            return real;
+        }
+
+        @Override
+        public boolean verify(ClientId signer, Digest digest, ByteString signature) {
+            return verified.computeIfAbsent(
+                    new Claim(signer, digest, signature), unused -> signatures.verify(signer, digest, signature));
+        }
+    }
+
+    /**
+     * Signatures for simulations, a thousand times as fast as real ones: the holder of an {@link Identity} can sign with it, nobody
+     * else can, and everybody can verify. That they cannot be forged rests on no program looking at another's secret, which the
+     * simulated programs have no way to do.
+     */
+    final class SimKeys implements Keys {
+        private static final int SIGNATURE_BYTES = 64;
+
+        private final HashMap<ClientId, Long> secrets = new HashMap<>(); // never iterated
+        private final RandomStream random;
+
+        public SimKeys(RandomStream random) {
+            this.random = random;
+        }
+
+        @Override
+        public Identity identity(String name) {
+            long secret = random.nextLong();
+            ClientId id = new ClientId(Digest.hasher()
+                    .addSized(ByteString.copyFromUtf8(name))
+                    .add(secret)
+                    .digest()
+                    .bytes());
+            return known(id, secret);
+        }
+
+        @Override
+        public Identity known(Identity real) {
+            return known(real.id(), random.nextLong());
+        }
+
+        private Identity known(ClientId id, long secret) {
+            secrets.put(id, secret);
+            return new SimIdentity(id, secret);
+        }
+
+        @Override
+        public boolean verify(ClientId signer, Digest digest, ByteString signature) {
+            Long secret = secrets.get(signer);
+            return secret != null && signature.size() == SIGNATURE_BYTES && isSignature(signature, secret, digest);
+        }
+
+        private static boolean isSignature(ByteString signature, long secret, Digest digest) {
+            ByteBuffer said = signature.asReadOnlyByteBuffer();
+            ByteBuffer words = digest.bytes().asReadOnlyByteBuffer();
+            long mixed = secret;
+            while (words.hasRemaining()) {
+                mixed = mix(mixed ^ words.getLong());
+                if (said.getLong() != mixed) {
+                    return false;
+                }
+            }
+            while (said.hasRemaining()) {
+                if (said.getLong() != 0) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private static ByteString signature(long secret, Digest digest) {
+            ByteBuffer words = digest.bytes().asReadOnlyByteBuffer();
+            ByteBuffer signature = ByteBuffer.allocate(SIGNATURE_BYTES);
+            long mixed = secret;
+            while (words.hasRemaining()) {
+                mixed = mix(mixed ^ words.getLong());
+                signature.putLong(mixed);
+            }
+            return UnsafeByteOperations.unsafeWrap(signature.array());
+        }
+
+        private static long mix(long word) {
+            long mixed = (word ^ (word >>> 30)) * 0xBF58476D1CE4E5B9L;
+            mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
+            return mixed ^ (mixed >>> 31);
+        }
+
+        private record SimIdentity(ClientId id, long secret) implements Identity {
+            @Override
+            public ByteString sign(Digest digest) {
+                return signature(secret, digest);
+            }
+
+            @Override
+            public String toString() {
+                return id.toString();
+            }
+        }
+    }
 }

@@ -342,4 +342,11 @@ public final class SimDisk implements Storage {
         synced = new TreeMap<>(left);
         foundAllSynced = true;
     }
+
+    /**
+     * What a disk holds.
+     *
+     * @param oldestMicros when the oldest of its files was begun, pages of a state aside: these stay until the state changes there
+     */
+    public record DiskUse(long bytes, int files, long oldestMicros) {}
 }

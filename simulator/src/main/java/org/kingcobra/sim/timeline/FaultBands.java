@@ -6,7 +6,9 @@ import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.TimeSpan;
-import org.kingcobra.sim.timeline.Moment.Kind;
+import org.kingcobra.sim.timeline.FaultWords.NodeNames;
+import org.kingcobra.sim.timeline.Timeline.Moment;
+import org.kingcobra.sim.timeline.Timeline.Moment.Kind;
 
 /** What ails a node at a moment, for the ground of its column. */
 final class FaultBands {
@@ -42,7 +44,7 @@ final class FaultBands {
             if (window.fromMicros() > 0 && window.lengthMicros() > 0) {
                 String until = window.untilMicros() == TimeSpan.EVER_MICROS
                         ? "from here on: "
-                        : "until " + Names.time(window.untilMicros()) + ": ";
+                        : "until " + NodeNames.time(window.untilMicros()) + ": ";
                 String what = until + FaultWords.what(fault, scenario.replicas());
                 beginnings.add(new Moment(window.fromMicros(), Violation.NOWHERE, Kind.FAULT, what));
             }

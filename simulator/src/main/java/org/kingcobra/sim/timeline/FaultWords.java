@@ -1,7 +1,11 @@
 package org.kingcobra.sim.timeline;
 
+import com.google.common.base.Ascii;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.sim.Scenario.Deployment;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
@@ -25,14 +29,14 @@ final class FaultWords implements Fault.Cases<String> {
 
     private static String when(TimeSpan window) {
         if (window.untilMicros() == TimeSpan.EVER_MICROS) {
-            return window.fromMicros() == 0 ? "always" : "from " + Names.time(window.fromMicros());
+            return window.fromMicros() == 0 ? "always" : "from " + NodeNames.time(window.fromMicros());
         }
-        String from = Names.time(window.fromMicros());
-        return window.lengthMicros() == 0 ? "at " + from : from + " to " + Names.time(window.untilMicros());
+        String from = NodeNames.time(window.fromMicros());
+        return window.lengthMicros() == 0 ? "at " + from : from + " to " + NodeNames.time(window.untilMicros());
     }
 
     private String name(int node) {
-        return Names.node(node, replicas);
+        return NodeNames.node(node, replicas);
     }
 
     private String names(List<Integer> nodes) {
@@ -46,7 +50,7 @@ final class FaultWords implements Fault.Cases<String> {
 
     @Override
     public String restart(Fault.Restart fault) {
-        return name(fault.seat()) + " starts again, on its disk: " + Names.words(fault.found());
+        return name(fault.seat()) + " starts again, on its disk: " + NodeNames.words(fault.found());
     }
 
     @Override
@@ -56,7 +60,7 @@ final class FaultWords implements Fault.Cases<String> {
 
     @Override
     public String skew(Fault.Skew fault) {
-        return name(fault.seat()) + "'s clock jumps by " + Names.time(fault.jumpMicros()) + " and is off by "
+        return name(fault.seat()) + "'s clock jumps by " + NodeNames.time(fault.jumpMicros()) + " and is off by "
                 + fault.ratePpm() + " ppm";
     }
 
@@ -91,12 +95,12 @@ final class FaultWords implements Fault.Cases<String> {
 
     @Override
     public String disk(Fault.DiskFault fault) {
-        return name(fault.seat()) + "'s disk: " + Names.words(fault.what());
+        return name(fault.seat()) + "'s disk: " + NodeNames.words(fault.what());
     }
 
     @Override
     public String byzantine(Fault.Byzantine fault) {
-        return name(fault.seat()) + " is Byzantine: " + Names.words(fault.behaviour());
+        return name(fault.seat()) + " is Byzantine: " + NodeNames.words(fault.behaviour());
     }
 
     @Override
@@ -106,6 +110,39 @@ final class FaultWords implements Fault.Cases<String> {
 
     @Override
     public String client(Fault.ClientFault fault) {
-        return "client " + fault.client() + " is Byzantine: " + Names.words(fault.what());
+        return "client " + fault.client() + " is Byzantine: " + NodeNames.words(fault.what());
+    }
+
+    /** Times and nodes as people call them. */
+    static final class NodeNames {
+        private static final long MICROS_PER_SECOND = 1_000_000;
+
+        private NodeNames() {}
+
+        /** In seconds, to the microsecond. */
+        static String time(long micros) {
+            return String.format(Locale.ROOT, "%d.%06d s", micros / MICROS_PER_SECOND, micros % MICROS_PER_SECOND);
+        }
+
+        /** Clients are numbered behind the replicas. */
+        static String node(int node, int replicas) {
+            if (node < 0) {
+                return "the group";
+            }
+            return node < replicas ? "replica " + node : "client " + (node - replicas);
+        }
+
+        /** What is not plain about how replicas are run, to be appended. */
+        static String deployment(Deployment deployment) {
+            String mode = deployment.durability() == Durability.DURABLE ? "" : ", " + deployment.durability();
+            String clocks =
+                    deployment.clockMicros() == 0 ? "" : ", clocks told every " + time(deployment.clockMicros());
+            return mode + clocks + (deployment.signsForReal() ? ", real signatures" : "");
+        }
+
+        /** A constant's name as words. */
+        static String words(Enum<?> constant) {
+            return Ascii.toLowerCase(constant.name()).replace('_', ' ');
+        }
     }
 }

@@ -3,7 +3,10 @@ package org.kingcobra.sim.timeline;
 import com.google.common.html.HtmlEscapers;
 import java.util.List;
 import org.kingcobra.sim.SimReport;
-import org.kingcobra.sim.timeline.Moment.Kind;
+import org.kingcobra.sim.timeline.FaultWords.NodeNames;
+import org.kingcobra.sim.timeline.Rows.TimelineRow;
+import org.kingcobra.sim.timeline.Timeline.Moment;
+import org.kingcobra.sim.timeline.Timeline.Moment.Kind;
 
 /** A run as a page of HTML that needs nothing else: a column for each node, time downwards. */
 public final class HtmlTimeline {
@@ -110,7 +113,7 @@ public final class HtmlTimeline {
                 page.append("<span class=\"")
                         .append(style(kind))
                         .append("\">&#9632; ")
-                        .append(Names.words(kind))
+                        .append(NodeNames.words(kind))
                         .append("</span>");
             }
         }
@@ -123,7 +126,7 @@ public final class HtmlTimeline {
         page.append("<thead><tr><th class=\"time\">time</th>");
         for (int node = 0; node < timeline.nodes(); node++) {
             page.append(bands.isByzantine(node) ? "<th class=\"faulty\">" : "<th>")
-                    .append(Names.node(node, report.scenario().replicas()))
+                    .append(NodeNames.node(node, report.scenario().replicas()))
                     .append("</th>");
         }
         page.append("</tr></thead>\n<tbody>\n");
@@ -131,7 +134,7 @@ public final class HtmlTimeline {
 
     private void rows() {
         boolean healed = false;
-        for (Row row : Rows.of(report, timeline, bands.beginnings())) {
+        for (TimelineRow row : Rows.of(report, timeline, bands.beginnings())) {
             Moment first = row.first();
             if (!healed && first.atMicros() >= timeline.healedMicros()) {
                 healed = true;
@@ -156,7 +159,7 @@ public final class HtmlTimeline {
                 .append("</td></tr>\n");
     }
 
-    private void narrow(Row row) {
+    private void narrow(TimelineRow row) {
         page.append("<tr>");
         time(row.first().atMicros());
         for (int node = 0; node < timeline.nodes(); node++) {
@@ -179,18 +182,18 @@ public final class HtmlTimeline {
         page.append("<span class=\"")
                 .append(style(moment.kind()))
                 .append("\" title=\"")
-                .append(Names.time(moment.atMicros()))
+                .append(NodeNames.time(moment.atMicros()))
                 .append("\">")
                 .append(escaped(moment.what()))
                 .append("</span>");
     }
 
     private void time(long atMicros) {
-        page.append("<td class=\"time\">").append(Names.time(atMicros)).append("</td>");
+        page.append("<td class=\"time\">").append(NodeNames.time(atMicros)).append("</td>");
     }
 
     private static String style(Kind kind) {
-        return Names.words(kind).replace(' ', '-');
+        return NodeNames.words(kind).replace(' ', '-');
     }
 
     private static String escaped(String text) {

@@ -12,6 +12,7 @@ import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.timeline.FaultWords.NodeNames;
 import org.kingcobra.sim.workload.Workloads;
 
 /** What a run came to, in 5 to 15 lines. */
@@ -59,13 +60,14 @@ public final class ReportText {
 
     /** One violation, with names for its node and time. */
     public static String line(Violation violation, int replicas) {
-        return violation.invariant() + " at " + Names.time(violation.atMicros()) + ", " + where(violation, replicas);
+        return violation.invariant() + " at " + NodeNames.time(violation.atMicros()) + ", "
+                + where(violation, replicas);
     }
 
     /** Without the time, for where that stands beside it. */
     static String where(Violation violation, int replicas) {
         String sequence = violation.sequence() == 0 ? "" : ", sequence " + violation.sequence();
-        return Names.node(violation.node(), replicas) + sequence + ": " + violation.what();
+        return NodeNames.node(violation.node(), replicas) + sequence + ": " + violation.what();
     }
 
     private List<String> write() {
@@ -77,9 +79,10 @@ public final class ReportText {
                 + (scenario.beyondBudget() ? " may be faulty, and more are let be, " : " may be faulty, ") + clients
                 + (clients == 1 ? " client" : " clients") + ", workload " + scenario.workload() + ", W "
                 + scenario.settings().window() + ", K " + scenario.settings().checkpointInterval()
-                + Names.deployment(scenario.deployment()));
+                + NodeNames.deployment(scenario.deployment()));
         faults();
-        lines.add("ran: " + Names.time(report.virtualMicros()) + " of virtual time, " + report.events() + " events");
+        lines.add(
+                "ran: " + NodeNames.time(report.virtualMicros()) + " of virtual time, " + report.events() + " events");
         lines.add("reached: " + marks());
         return lines.build();
     }
@@ -124,7 +127,7 @@ public final class ReportText {
 
     private String marks() {
         String marks = report.marks().counts().keySet().stream()
-                .map((Mark mark) -> Names.words(mark))
+                .map((Mark mark) -> NodeNames.words(mark))
                 .collect(Collectors.joining(", "));
         return marks.isEmpty() ? "nothing" : marks;
     }

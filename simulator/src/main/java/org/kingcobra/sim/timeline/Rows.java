@@ -1,11 +1,13 @@
 package org.kingcobra.sim.timeline;
 
+import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.timeline.Moment.Kind;
+import org.kingcobra.sim.timeline.Timeline.Moment;
+import org.kingcobra.sim.timeline.Timeline.Moment.Kind;
 
 /** Which moments are shown: all that are rare, and of the ordinary ones those around the first violation, or the last ones. */
 final class Rows {
@@ -16,7 +18,7 @@ final class Rows {
 
     private Rows() {}
 
-    static List<Row> of(SimReport report, Timeline timeline, List<Moment> faults) {
+    static List<TimelineRow> of(SimReport report, Timeline timeline, List<Moment> faults) {
         List<Moment> rare = new ArrayList<>(faults);
         List<Moment> ordinary = new ArrayList<>();
         timeline.moments().forEach(moment -> (moment.kind().isOrdinary() ? ordinary : rare).add(moment));
@@ -36,14 +38,14 @@ final class Rows {
         return together(shown);
     }
 
-    private static List<Row> together(List<Moment> moments) {
-        List<Row> rows = new ArrayList<>();
+    private static List<TimelineRow> together(List<Moment> moments) {
+        List<TimelineRow> rows = new ArrayList<>();
         for (Moment moment : moments) {
             int last = rows.size() - 1;
             if (last >= 0 && rows.get(last).hasRoomFor(moment)) {
                 rows.set(last, rows.get(last).with(moment));
             } else {
-                rows.add(Row.of(moment));
+                rows.add(TimelineRow.of(moment));
             }
         }
         return rows;
@@ -56,5 +58,36 @@ final class Rows {
                 Kind.VIOLATES,
                 violation.invariant() + ", "
                         + ReportText.where(violation, report.scenario().replicas()));
+    }
+
+    /** One line of the page: what some nodes did at about the same time. */
+    record TimelineRow(List<Moment> moments) {
+        /** How far apart they may be. */
+        private static final long TOGETHER_MICROS = 2_000;
+
+        TimelineRow {
+            moments = ImmutableList.copyOf(moments);
+        }
+
+        static TimelineRow of(Moment first) {
+            return new TimelineRow(ImmutableList.of(first));
+        }
+
+        Moment first() {
+            return moments.get(0);
+        }
+
+        TimelineRow with(Moment next) {
+            return new TimelineRow(
+                    ImmutableList.<Moment>builder().addAll(moments).add(next).build());
+        }
+
+        /** What others do of the same kind may stand beside it: the order within a line tells nothing then. */
+        boolean hasRoomFor(Moment next) {
+            return next.kind() == first().kind()
+                    && !next.kind().isWide()
+                    && next.atMicros() - first().atMicros() <= TOGETHER_MICROS
+                    && moments.stream().noneMatch(moment -> moment.node() == next.node());
+        }
     }
 }

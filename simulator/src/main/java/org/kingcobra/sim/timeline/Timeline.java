@@ -23,7 +23,8 @@ import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Read;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.timeline.Moment.Kind;
+import org.kingcobra.sim.timeline.FaultWords.NodeNames;
+import org.kingcobra.sim.timeline.Timeline.Moment.Kind;
 
 /** Writes down what happens in a run, to be shown. */
 public final class Timeline implements Observer {
@@ -126,7 +127,7 @@ public final class Timeline implements Observer {
         Optional<Head> first = Optional.ofNullable(heads.putIfAbsent(sequence, new Head(moment.node(), head)));
         Optional<Head> other = first.filter(known -> !known.digest().equals(head));
         Kind kind = other.isPresent() ? Kind.DIFFERS : moment.kind();
-        String unlike = other.map(known -> ", unlike " + Names.node(known.seat(), replicas))
+        String unlike = other.map(known -> ", unlike " + NodeNames.node(known.seat(), replicas))
                 .orElse("");
         add(moment.atMicros(), moment.node(), kind, moment.what() + unlike);
     }
@@ -157,7 +158,7 @@ public final class Timeline implements Observer {
 
     @Override
     public void read(Read event) {
-        String what = "read outside the order, asked at " + Names.time(event.askedMicros());
+        String what = "read outside the order, asked at " + NodeNames.time(event.askedMicros());
         add(event.answeredMicros(), event.node(), Kind.ASKS, what);
     }
 
@@ -173,19 +174,19 @@ public final class Timeline implements Observer {
 
     @Override
     public void suspected(long atMicros, int seat, int suspect, String why) {
-        add(atMicros, seat, Kind.REPORTS, "suspects " + Names.node(suspect, replicas) + ": " + why);
+        add(atMicros, seat, Kind.REPORTS, "suspects " + NodeNames.node(suspect, replicas) + ": " + why);
     }
 
     @Override
     public void blamed(long atMicros, int client, ReplicaFault fault) {
-        String what = "blames " + Names.node(fault.replica(), replicas) + " for operation "
-                + fault.operation().orElseThrow().number() + ": " + Names.words(fault.kind());
+        String what = "blames " + NodeNames.node(fault.replica(), replicas) + " for operation "
+                + fault.operation().orElseThrow().number() + ": " + NodeNames.words(fault.kind());
         add(atMicros, client, Kind.REPORTS, what);
     }
 
     @Override
     public void reported(long atMicros, int seat, Evidence evidence) {
-        String against = Names.node(evidence.accused(), replicas);
+        String against = NodeNames.node(evidence.accused(), replicas);
         String deed = evidence instanceof Evidence.Equivocation ? "equivocation" : "forgery";
         add(atMicros, seat, Kind.REPORTS, "holds proof of " + deed + " by " + against);
     }
@@ -202,11 +203,43 @@ public final class Timeline implements Observer {
 
     @Override
     public void restarted(long atMicros, int seat, DiskOutcome found) {
-        add(atMicros, seat, Kind.FAILS, "starts again, on its disk: " + Names.words(found));
+        add(atMicros, seat, Kind.FAILS, "starts again, on its disk: " + NodeNames.words(found));
     }
 
     @Override
     public void healed(long atMicros) {
         healedMicros = atMicros;
+    }
+
+    /**
+     * Something that a node did, or that was done to it.
+     *
+     * @param node as on the network: seats, and behind them clients
+     */
+    record Moment(long atMicros, int node, Kind kind, String what) {
+        /** How it is shown. */
+        enum Kind {
+            ORDERS,
+            CHANGES_LEADER,
+            EXECUTES,
+            CATCHES_UP,
+            ASKS,
+            FAILS,
+            REPORTS,
+            DIFFERS,
+            /** Begins to ail somebody. */
+            FAULT,
+            VIOLATES;
+
+            /** It is about more than one node. */
+            boolean isWide() {
+                return this == FAULT || this == VIOLATES;
+            }
+
+            /** There are many of these: the first to be left out. */
+            boolean isOrdinary() {
+                return this == ORDERS || this == EXECUTES || this == ASKS;
+            }
+        }
     }
 }

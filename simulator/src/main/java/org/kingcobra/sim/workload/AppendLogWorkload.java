@@ -11,6 +11,7 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Actor.Script;
 
 /** A list that grows; each answer is the place of a line and a digest of all before it. Its state is a user's state machine. */
 public final class AppendLogWorkload implements Workload {

@@ -13,6 +13,7 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Actor.Script;
 
 /** One number that everybody adds to: whatever is executed twice, left out or in another order shows in the next answer. */
 public final class CounterWorkload implements Workload {

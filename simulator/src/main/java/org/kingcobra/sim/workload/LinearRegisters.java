@@ -15,8 +15,9 @@ import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Linearizability;
 import org.kingcobra.sim.check.Linearizability.Operation;
+import org.kingcobra.sim.check.Linearizability.Sequential;
 import org.kingcobra.sim.check.Linearizability.Verdict;
-import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
@@ -120,5 +121,78 @@ final class LinearRegisters implements Check {
         }
         ordered.sort(Comparator.comparingLong(Placed::place));
         return ordered;
+    }
+
+    /** One register whose ordered operations happen in their order; what is not ordered comes anywhere in between. */
+    static final class OrderedRegister implements Sequential<OrderedRegister.State, OrderedRegister.Input, Reply> {
+        private static final long UNORDERED = 0;
+
+        private final Register register = new Register();
+
+        /** @param count ordered operations so far */
+        record State(long count, String value) {}
+
+        /** @param number among the register's ordered operations, from 1 */
+        record Input(long number, ByteString payload) {
+            static Input unordered(ByteString payload) {
+                return new Input(UNORDERED, payload);
+            }
+        }
+
+        @Override
+        public State initial() {
+            return new State(0, register.initial());
+        }
+
+        @Override
+        public Optional<State> step(State state, Input input, Optional<Reply> output) {
+            if (input.number() == UNORDERED) {
+                return register.step(state.value(), input.payload(), output).map(same -> state);
+            }
+            return input.number() == state.count() + 1
+                    ? register.step(state.value(), input.payload(), output)
+                            .map(after -> new State(input.number(), after))
+                    : Optional.empty();
+        }
+    }
+
+    /** One register as it is when one operation follows the other. */
+    static final class Register implements Sequential<String, ByteString, Reply> {
+        /** The value of a register that nobody has written. */
+        static final String UNSET = "unset";
+
+        record Step(String value, String answer) {}
+
+        /** @param words the operation, such as {@code swap k1 3 4} */
+        static Step step(String value, List<String> words) {
+            return switch (words.get(0)) {
+                case "read" -> new Step(value, value);
+                case "write" -> new Step(words.get(2), "ok");
+                default -> value.equals(words.get(2)) ? new Step(words.get(3), "ok") : new Step(value, "no");
+            };
+        }
+
+        /** Whether it asks a register for something. */
+        static boolean isReadable(RequestedOperation operation) {
+            return operation.service() == Text.TAG
+                    && Text.words(operation.payload()).size() >= 2;
+        }
+
+        static String key(ByteString payload) {
+            return Text.words(payload).get(1);
+        }
+
+        @Override
+        public String initial() {
+            return UNSET;
+        }
+
+        @Override
+        public Optional<String> step(String value, ByteString input, Optional<Reply> output) {
+            Step step = step(value, Text.words(input));
+            return output.isEmpty() || output.get().equals(Reply.done(step.answer()))
+                    ? Optional.of(step.value())
+                    : Optional.empty();
+        }
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
 

@@ -1,19 +1,28 @@
 package org.kingcobra.sim.workload;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.Order;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.StateComparison.Bytes;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Actor.Script;
 
 /**
  * Any state machine: every replica has one, and one more, asked once and in order, says what they must answer.
@@ -80,5 +89,76 @@ public record StateMachineWorkload(
                 return List.of(rules.reportingTo(findings));
             }
         };
+    }
+
+    /**
+     * What is asked of a user's state machine, seen at the one that executes each operation once and in order. I17: it does not throw at
+     * what honest clients ask, and a refusal changes nothing. I21: the test's own invariant holds.
+     */
+    static final class MachineRules implements Model {
+        private record Broken(String invariant, String what) {}
+
+        private final Watched watched;
+        private final Model plain;
+        private final Map<OperationId, Throwable> thrown = new TreeMap<>();
+        private final List<Broken> broken = new ArrayList<>();
+        private ByteString state;
+
+        MachineRules(Watched watched) {
+            this.watched = watched;
+            this.plain = Model.of(watched.machine(), thrown::put);
+            this.state = watched.machine().snapshot();
+        }
+
+        @Override
+        public Optional<Reply> apply(int service, Ordered command) {
+            Optional<Reply> reply = plain.apply(service, command);
+            ByteString before = state;
+            state = watched.machine().snapshot();
+            boolean isRefusal =
+                    reply.isPresent() && !reply.get().effective() && !thrown.containsKey(command.operation());
+            if (isRefusal && !before.equals(state)) {
+                broken.add(new Broken(
+                        "I17",
+                        command.operation() + " was refused and has changed the state: "
+                                + Bytes.firstDifference(before, state)));
+            }
+            reply.ifPresent(answer -> test(command, answer));
+            return reply;
+        }
+
+        private void test(Ordered command, Reply reply) {
+            try {
+                watched.invariant().accept(command, reply);
+            } catch (AssertionError wrong) {
+                broken.add(new Broken("I21", "after " + command.operation() + ": " + wrong.getMessage()));
+            }
+        }
+
+        /** Hears when something happens, and says what was broken until then. */
+        Check reportingTo(Violations findings) {
+            return new Check() {
+                @Override
+                public void executed(Executed event) {
+                    for (Broken one : broken) {
+                        findings.add(new Violation(
+                                one.invariant(), event.atMicros(), Violation.NOWHERE, event.sequence(), one.what()));
+                    }
+                    broken.clear();
+                }
+
+                @Override
+                public void answered(Answered event) {
+                    for (int i = 0; i < event.replies().size(); i++) {
+                        long number = event.firstOperation() + i;
+                        if (event.replies().get(i).is(HostStatus.SERVICE_FAILED)) {
+                            String what = "the service threw " + thrown.get(new OperationId(event.client(), number))
+                                    + " at operation " + number + ": it is to refuse what it cannot do";
+                            findings.add(new Violation("I17", event.atMicros(), event.node(), 0, what));
+                        }
+                    }
+                }
+            };
+        }
     }
 }

@@ -22,8 +22,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
 import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.kernel.Keys.SimKeys;
 import org.kingcobra.sim.kernel.RandomStream;
-import org.kingcobra.sim.kernel.SimKeys;
 
 /** The place of a faulty replica that is alone: a group with keys and nobody in it; what it sends of itself is written down. */
 final class Alone implements Place {

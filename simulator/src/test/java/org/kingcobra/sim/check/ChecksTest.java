@@ -26,6 +26,7 @@ import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Ending;
 import org.kingcobra.sim.check.Check.Restored;
 import org.kingcobra.sim.check.Check.Unanswered;
+import org.kingcobra.sim.check.StateComparison.Determinism;
 
 /** Each invariant is told of a history that violates it, and finds that; and of one that does not, and is silent. */
 class ChecksTest {

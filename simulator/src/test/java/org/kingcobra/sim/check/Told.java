@@ -36,10 +36,11 @@ import org.kingcobra.sim.check.Check.Ending;
 import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Check.Standing;
+import org.kingcobra.sim.check.Facts.SeatView;
 import org.kingcobra.sim.kernel.EventQueue;
+import org.kingcobra.sim.kernel.Keys.SimKeys;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimDisk;
-import org.kingcobra.sim.kernel.SimKeys;
 
 /** Four hosts of a counter, of which the last misbehaves, and two clients; histories are told to the checks by hand. */
 final class Told {

@@ -10,6 +10,7 @@ import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.sim.check.Promises.VoteCounts;
 import org.kingcobra.sim.kernel.SeatSet;
 
 class VoteCountsTest {

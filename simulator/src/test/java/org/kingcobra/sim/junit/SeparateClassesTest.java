@@ -44,6 +44,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.sim.Counting;
+import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /** Tests in simulation as JUnit runs them: what differs between processes differs between replicas. */

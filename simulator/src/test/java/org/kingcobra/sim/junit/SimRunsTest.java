@@ -26,6 +26,7 @@ import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.junit.SimRuns.ReportPage;
 
 /** What happens to tests of good and of broken services. */
 class SimRunsTest {

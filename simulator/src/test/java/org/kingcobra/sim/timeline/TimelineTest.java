@@ -22,7 +22,9 @@ import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.timeline.Moment.Kind;
+import org.kingcobra.sim.timeline.Rows.TimelineRow;
+import org.kingcobra.sim.timeline.Timeline.Moment;
+import org.kingcobra.sim.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
@@ -38,8 +40,8 @@ class TimelineTest {
         Timeline timeline = new Timeline(4);
         SimReport report = run(LEADERLESS, Counting::new, timeline);
         assertTrue(report.isClean(), report.violations().toString());
-        List<Row> rows = Rows.of(report, timeline, List.of());
-        for (Row row : rows) {
+        List<TimelineRow> rows = Rows.of(report, timeline, List.of());
+        for (TimelineRow row : rows) {
             assertEquals(
                     row.moments().size(),
                     row.moments().stream().map(Moment::node).distinct().count());

@@ -1,12 +1,13 @@
-package org.kingcobra.sim.fault;
+package org.kingcobra.sim;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.ClientLoad;
-import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.FaultSimplifier;
 
 /**
  * Makes a scenario that fails smaller as long as it still fails: fewer faults (ddmin; Zeller and Hildebrandt, "Simplifying and
@@ -134,7 +135,7 @@ public final class Shrinker {
     }
 
     private boolean soften(int index) {
-        for (Fault milder : FaultSimplifier.than(faults().get(index))) {
+        for (Fault milder : FaultSimplifier.simpler(faults().get(index))) {
             List<Fault> faults = new ArrayList<>(faults());
             faults.set(index, milder);
             if (acceptsFaults(faults)) {

@@ -1,4 +1,4 @@
-package org.kingcobra.sim.fault;
+package org.kingcobra.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +9,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.sim.Scenario;
-import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.TimeSpan;
 
 class ShrinkerTest {
     private static final int RUNS = 2_000;
