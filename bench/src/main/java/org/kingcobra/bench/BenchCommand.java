@@ -1,10 +1,9 @@
 package org.kingcobra.bench;
 
 import java.io.PrintWriter;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.jmh.Microbenchmarks;
@@ -13,6 +12,7 @@ import org.kingcobra.bench.kill.KillHarness;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.peer.Quietly;
+import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bench.report.JsonReport;
 import org.kingcobra.bench.report.KillLines;
 import org.kingcobra.bench.report.Machine;
@@ -54,8 +54,8 @@ final class BenchCommand implements Callable<Integer> {
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "only these rows, or parts: closed, pipelined, batch100, batch1000, transfers, circulation, fuse")
+            description = "only these rows, or parts: transfers, durable, batch1000, batch100, pipelined, "
+                    + "closed, idle, circulation, fuse, capacity")
     private List<String> only = List.of();
 
     @Option(
@@ -64,6 +64,21 @@ final class BenchCommand implements Callable<Integer> {
             defaultValue = "smart",
             description = "of our group: smart or bftsmart; default ${DEFAULT-VALUE}")
     private String engine;
+
+    @Option(names = "--targets", description = "only the rows that have a target, and their peers")
+    private boolean targets;
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            description = "a built checkout of commit 57f9961 that takes turns with this build")
+    private @Nullable Path baseline;
+
+    @Option(names = "--coins", paramLabel = "N", description = "of circulation and capacity; default 10,000,000")
+    private @Nullable Integer coins;
+
+    @Option(names = "--transfers", paramLabel = "N", description = "of capacity; default 70,000,000")
+    private @Nullable Long transfers;
 
     @Option(names = "--json", description = "one JSON object instead of the table")
     private boolean json;
@@ -100,14 +115,27 @@ final class BenchCommand implements Callable<Integer> {
     private void checkOptions() {
         for (String name : only) {
             expect(
-                    Sections.NAMES.contains(Sections.partOf(name)),
-                    "--only with rows or some of " + Sections.NAMES + ", got " + name);
+                    Section.of(name).isPresent(),
+                    "--only with rows or some of " + List.of(Section.values()) + ", got " + name);
+            expect(baseline != null || !name.startsWith("baseline-"), "--baseline for " + name);
         }
         expect(kills == null || kills >= 1, "--kills of at least 1, got " + kills);
         expect(windowMillis == null || windowMillis >= 1, "--window-millis of at least 1, got " + windowMillis);
         expect(List.of("smart", "bftsmart").contains(engine), "--engine smart or bftsmart, got " + engine);
+        expect(
+                coins == null || coins >= CapacitySection.COINS_MIN,
+                "--coins of at least " + CapacitySection.COINS_MIN + ", got " + coins);
+        expect(transfers == null || transfers >= 1, "--transfers of at least 1, got " + transfers);
+        checkCombination();
+    }
+
+    private void checkCombination() {
         expect(!jmh || kills == null, "either --jmh or --kills");
-        expect(only.isEmpty() || (!jmh && kills == null), "--only with the table alone");
+        expect(!targets || only.isEmpty(), "either --targets or --only");
+        boolean isTable = !jmh && kills == null;
+        expect(
+                isTable || (only.isEmpty() && !targets && baseline == null),
+                "--only, --targets and --baseline with the table alone");
     }
 
     private void expect(boolean condition, String expected) {
@@ -120,34 +148,27 @@ final class BenchCommand implements Callable<Integer> {
         if (kills != null) {
             return kill(kills);
         }
-        Scale scale = (quick ? Scale.QUICK : Scale.FULL).withWindows(windowMillis);
+        Scale usual = targets ? Scale.TARGETS : Scale.FULL;
+        Scale scale = (quick ? Scale.QUICK : usual).with(windowMillis, coins, transfers);
         Machine machine = Machine.here(); // before our own load
-        List<Row> rows = jmh ? Microbenchmarks.run("", scale.pace()) : table(scale);
-        Report report = new Report(machine, engine, scale.pace(), rows);
+        Report report = jmh
+                ? new Report(machine, engine, scale.pace(), Microbenchmarks.run("", scale.pace()), List.of())
+                : table(machine, scale);
         print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
         return ExitCode.OK;
     }
 
-    private List<Row> table(Scale scale) {
+    private Report table(Machine machine, Scale scale) {
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
-        List<String> wanted = only.isEmpty()
-                ? Sections.NAMES
-                : only.stream().map(Sections::partOf).distinct().toList();
-        Map<String, List<Row>> bySection = new TreeMap<>();
-        try (Stage stage = new Stage(
-                scale,
-                engine,
-                row -> only.isEmpty() || only.contains(row) || only.contains(Sections.partOf(row)),
-                progress::at)) {
-            for (String name : Sections.asMeasured(wanted)) {
-                bySection.put(name, Sections.named(name).run(stage));
-            }
+        try (Stage stage =
+                new Stage(scale, engine, targets ? Targets.ROWS : only, Optional.ofNullable(baseline), progress::at)) {
+            List<Row> rows = stage.run();
+            List<Figure> figures = Targets.of(rows);
+            figures.addAll(stage.figures());
+            rows.replaceAll(Floor::compared);
+            rows.add(Floor.row());
+            return new Report(machine, engine, scale.pace(), rows, figures);
         }
-        List<Row> rows = new ArrayList<>();
-        wanted.forEach(name -> rows.addAll(bySection.getOrDefault(name, List.of())));
-        rows.replaceAll(Floor::compared);
-        rows.add(Floor.row());
-        return rows;
     }
 
     private int kill(int count) {

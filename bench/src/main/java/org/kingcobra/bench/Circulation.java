@@ -2,69 +2,43 @@ package org.kingcobra.bench;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.protobuf.ByteString;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.stream.Stream;
-import org.kingcobra.bench.measure.LoadFailedException;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
-import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.Spend;
 
 /**
- * Coins that go round among many people. A coin is drawn uniformly from all that are not on their way, goes to somebody drawn
- * uniformly, and whoever holds it signs: her transfers leave together once she has as many as a command takes. A coin is free to be
- * drawn again when the ledger has answered. One thread draws.
+ * Coins that go round among many people. A coin is drawn uniformly from all that are not in flight, and goes to a random
+ * receiver. Its holder signs when they have a full command. The coin can be drawn again when the ledger has answered.
+ * One thread draws.
  */
 final class Circulation implements Pipeline.Target {
-    private static final Identity MINT = Identities.wellKnown("circulation mint");
     private static final int SEED = 256;
-    private static final int ON_ITS_WAY = -1;
+    private static final long IN_FLIGHT = -1;
 
-    private final Random random = new Random(SEED);
-    private final int transfersPerCommand;
-    private final List<Client> clients;
-    private final List<ClientId> people;
-    private final List<List<Spend>> unsent = new ArrayList<>();
+    private final SplittableRandom random = new SplittableRandom(SEED);
+    private final Holders holders;
+    private final long[][] unsent;
+    private final int[] unsentCounts;
+    /** By serial number minus 1: the coin's next transfer, with its holder in the receiver's place. */
+    private final AtomicLongArray coins;
 
-    /** By coin: index of its holder, published after its hop. */
-    private final AtomicIntegerArray holders;
-
-    /** By coin: how often it has moved. */
-    private final int[] hops;
-
-    /** By coin on its way: index of whom it goes to. */
-    private final int[] receivers;
-
-    Circulation(ReplicaGroup group, int people, int coins, int transfersPerCommand) {
+    Circulation(ReplicaGroup group, int people, int coinCount, int transfersPerCommand) {
         // else all coins could come to wait for a command that never fills
         checkArgument(
-                coinsMin(people, transfersPerCommand) <= coins,
+                coinsMin(people, transfersPerCommand) <= coinCount,
                 "expected at least %s coins, got %s",
                 coinsMin(people, transfersPerCommand),
-                coins);
-        this.transfersPerCommand = transfersPerCommand;
-        this.clients = Stream.generate(() -> group.client(Identities.generate()))
-                .limit(people)
-                .toList();
-        this.people = clients.stream().map(Client::id).toList();
-        this.people.forEach(person -> unsent.add(new ArrayList<>()));
-        this.holders = new AtomicIntegerArray(1 + coins); // serial numbers start at 1
-        this.hops = new int[1 + coins];
-        this.receivers = new int[1 + coins];
-        issue(group, coins);
+                coinCount);
+        holders = new Holders(group, people, coinCount);
+        unsent = new long[people][transfersPerCommand];
+        unsentCounts = new int[people];
+        coins = new AtomicLongArray(coinCount);
+        for (int person = 0; person < people; person++) {
+            for (int coin = holders.firstCoin(person); coin < holders.firstCoin(person + 1); coin++) {
+                coins.setPlain(coin - 1, Holders.transfer(coin, 0, person));
+            }
+        }
     }
 
     /** For each person a command that is full and one that is filling. */
@@ -72,76 +46,36 @@ final class Circulation implements Pipeline.Target {
         return 2L * people * transfersPerCommand;
     }
 
-    static LedgerConfiguration configuration() {
-        return LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE);
-    }
-
-    private void issue(ReplicaGroup group, int coins) {
-        try (Client mint = group.client(MINT)) {
-            MacClient minting = new MacClient(mint);
-            int issued = 0;
-            for (int person = 0; person < people.size(); person++) {
-                int share = (coins - issued) / (people.size() - person);
-                long first = minting.mint(1, share, people.get(person))
-                        .join()
-                        .value()
-                        .orElseThrow(() -> new LoadFailedException("the ledger refused to mint"))
-                        .serial();
-                for (int i = 0; i < share; i++) {
-                    holders.set((int) first + i, person);
-                }
-                issued += share;
-            }
-        }
-    }
-
-    /** Draws until somebody's command is full, and sends that one. */
+    /** Draws until a command is full, and sends that one. */
     @Override
     public void send(int thread, Pipeline.Receipt receipt) {
         int holder = draw();
-        while (unsent.get(holder).size() < transfersPerCommand) {
+        while (unsentCounts[holder] < unsent[holder].length) {
             holder = draw();
         }
-        List<Spend> spends = unsent.set(holder, new ArrayList<>(transfersPerCommand));
-        var unused = clients.get(holder).submit(Ledger.TAG, command(spends)).whenComplete((reply, failure) -> {
-            if (failure != null) {
-                receipt.failed(failure.toString());
-            } else if (!allDone(reply)) {
-                receipt.failed("the ledger refused transfers with status " + reply.status());
-            } else {
-                spends.forEach(this::arrived);
-                receipt.answered();
-            }
-        });
+        unsentCounts[holder] = 0;
+        holders.send(holder, unsent[holder].clone(), receipt, this::arrived);
     }
 
-    /** Puts one coin on its way and returns who has to sign for it. */
+    /** Adds one coin to its holder's command, and returns the holder. */
     private int draw() {
-        int coin = 1 + random.nextInt(hops.length - 1);
-        int holder = holders.getAcquire(coin);
-        while (holder == ON_ITS_WAY) {
-            coin = 1 + random.nextInt(hops.length - 1);
-            holder = holders.getAcquire(coin);
-        }
-        holders.setPlain(coin, ON_ITS_WAY);
-        receivers[coin] = random.nextInt(people.size());
-        unsent.get(holder).add(new Spend(new CoinId(coin), hops[coin], people.get(receivers[coin])));
+        int index;
+        long held;
+        do {
+            index = random.nextInt(coins.length());
+            held = coins.getAcquire(index);
+        } while (held == IN_FLIGHT);
+        coins.setPlain(index, IN_FLIGHT);
+        int holder = Holders.receiver(held);
+        unsent[holder][unsentCounts[holder]++] =
+                Holders.transfer(index + 1, Holders.hop(held), random.nextInt(unsent.length));
         return holder;
     }
 
-    /** From now on its new holder can be drawn. */
-    private void arrived(Spend spend) {
-        int coin = (int) spend.coin().serial();
-        hops[coin]++;
-        holders.setRelease(coin, receivers[coin]);
-    }
-
-    private static ByteString command(List<Spend> spends) {
-        return spends.size() == 1 ? LedgerCommands.transfer(spends) : LedgerCommands.transferBatch(spends);
-    }
-
-    /** A batch of which every transfer is done is answered without a list of statuses. */
-    private static boolean allDone(Reply reply) {
-        return reply.isDone() && reply.result().isEmpty();
+    private void arrived(long[] transfers) {
+        for (long transfer : transfers) {
+            int coin = Holders.coin(transfer);
+            coins.setRelease(coin - 1, Holders.transfer(coin, Holders.hop(transfer) + 1, Holders.receiver(transfer)));
+        }
     }
 }

@@ -11,10 +11,9 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.mac.Ledger;
 
 /** Many coins among many people, every move signed by whoever holds the coin; nobody else takes part. */
-final class CirculationSection implements Section {
+final class CirculationSection {
     private static final int PEOPLE = 256;
 
     /** How transfers become envelopes. */
@@ -54,8 +53,7 @@ final class CirculationSection implements Section {
         }
     }
 
-    @Override
-    public List<Row> run(Stage stage) {
+    List<Row> run(Stage stage) {
         return Stream.of(Way.values()).flatMap(way -> measure(way, stage)).toList();
     }
 
@@ -65,15 +63,16 @@ final class CirculationSection implements Section {
             return Stream.empty();
         }
         HeapRoom room = HeapRoom.here(Stage.REPLICAS);
-        int coins = room.coins(stage.scale().circulationCoins());
+        int coins = room.coins(stage.scale().coins());
         Pace wanted = stage.scale().circulationPace();
         if (coins < Circulation.coinsMin(PEOPLE, way.transfersPerCommand)) {
-            throw new LoadFailedException("expected a larger heap, this one holds only " + coins + " coins");
+            throw new LoadFailedException("expected at least " + Circulation.coinsMin(PEOPLE, way.transfersPerCommand)
+                    + " coins, got " + coins + ": raise --coins or the heap");
         }
-        try (ReplicaGroup group = stage.group(way.clientOptions(), Ledger.mount(Circulation.configuration()))) {
+        try (ReplicaGroup group = stage.group(way.clientOptions(), Holders.ledger())) {
             Pipeline load = way.load(group, coins);
 
-            stage.tell("warming up " + name);
+            stage.report("warming up " + name);
             double rate = load.run(wanted.warmupNanos()).perSecond();
             int windows = room.windows(coins, rate, wanted);
             Pace pace = new Pace(windows, wanted.windowMillis(), 0);

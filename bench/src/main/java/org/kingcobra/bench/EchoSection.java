@@ -1,23 +1,33 @@
 package org.kingcobra.bench;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 
 /** Ordered operations that do nothing, through our own client and signed, beside the bare artifact. */
-final class EchoSection implements Section {
+final class EchoSection {
     private static final List<Integer> PAYLOAD_BYTES = List.of(0, 1_024);
     private static final String UNIT = "operations";
 
@@ -27,8 +37,7 @@ final class EchoSection implements Section {
         this.load = load;
     }
 
-    @Override
-    public List<Row> run(Stage stage) {
+    List<Row> run(Stage stage) {
         List<Row> rows = new ArrayList<>();
         int clients = load == EchoLoad.CLOSED ? Stage.BUNDLED_CLIENTS : EchoLoad.CLIENTS;
         try (ReplicaGroup group = stage.group(load.clientOptions(), EchoService.mount())) {
@@ -40,6 +49,31 @@ final class EchoSection implements Section {
             }
         }
         return rows;
+    }
+
+    /** Notes the CPU time of a process whose group has the default options, one client and nothing to do. */
+    static List<Row> idle(Stage stage) {
+        GroupOptions options = stage.options(ClientOptions.DEFAULT).withSettings(EngineSettings.DEFAULT);
+        try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, EchoService.mount())) {
+            expectEcho(
+                    group.client(Identities.generate()).execute(EchoService.TAG, ByteString.EMPTY), ByteString.EMPTY);
+            Pace pace = stage.scale().pace();
+            for (Row row : stage.contest(
+                    new Pace(3, pace.windowMillis(), pace.windowMillis()),
+                    new Entrant("ours-idle", "idle", "windows", EchoSection::sleep))) {
+                Figure used = Figure.of(
+                        row.name() + ", CPU time",
+                        100 * row.cpuMicros().orElseThrow() / (1e3 * pace.windowMillis()),
+                        "% of a core");
+                stage.note(row.name().equals("ours-idle") ? used.atMost(1) : used);
+            }
+        }
+        return List.of();
+    }
+
+    private static Window sleep(long nanos) {
+        Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(nanos));
+        return new Window(1, nanos, new Histogram(Window.LATENCY_DIGITS), Window.NOT_MEASURED);
     }
 
     private static List<Row> closed(Stage stage, List<Client> ours, int bytes) {

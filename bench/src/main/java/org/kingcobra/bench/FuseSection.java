@@ -12,7 +12,7 @@ import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.measure.Window;
 
 /** Fusions by one thread, in its own processor time, against the gates of FUSION 10. */
-final class FuseSection implements Section {
+final class FuseSection {
     private static final int FUSIONS_BETWEEN_LOOKS = 256;
 
     private record Gate(int sensors, int tau, double perSecond) {}
@@ -20,8 +20,7 @@ final class FuseSection implements Section {
     private static final List<Gate> GATES =
             List.of(new Gate(10, 2, 10_000_000), new Gate(100, 24, 300_000), new Gate(1_000, 249, 25_000));
 
-    @Override
-    public List<Row> run(Stage stage) {
+    List<Row> run(Stage stage) {
         return GATES.stream().flatMap(gate -> measure(gate, stage)).toList();
     }
 

@@ -7,20 +7,23 @@ import org.kingcobra.bench.measure.Pace;
  * How much is measured and for how long.
  *
  * @param pace of everything but the circulation
- * @param circulationCoins coins that go round
- * @param circulationPace of the circulation, which is measured longer: its state no longer fits into any cache
+ * @param coins of the circulation and the capacity run
+ * @param circulationPace longer, because that state fits into no cache
+ * @param transfers of the capacity run
  */
-record Scale(Pace pace, int circulationCoins, Pace circulationPace) {
-    /** The whole table in less than three minutes on two cores. */
-    static final Scale QUICK = new Scale(Pace.QUICK, 2_000_000, new Pace(3, 1_000, 2_000));
+record Scale(Pace pace, int coins, Pace circulationPace, long transfers) {
+    static final Scale QUICK = new Scale(Pace.QUICK, 2_000_000, new Pace(3, 1_000, 2_000), 5_000_000);
+    static final Scale FULL = new Scale(Pace.LONG, 10_000_000, new Pace(6, 10_000, 10_000), 70_000_000);
+    /** Fewer rows, so each gets a longer warm-up. */
+    static final Scale TARGETS =
+            new Scale(new Pace(5, 2_500, 12_000), FULL.coins, FULL.circulationPace, FULL.transfers);
 
-    /** 60 s of circulation after warm-up. */
-    static final Scale FULL = new Scale(Pace.LONG, 10_000_000, new Pace(6, 10_000, 10_000));
-
-    /** Windows and warm-up of so many milliseconds each, where somebody asks for that. */
-    Scale withWindows(@Nullable Integer millis) {
-        return millis == null
-                ? this
-                : new Scale(pace.withWindows(millis), circulationCoins, circulationPace.withWindows(millis));
+    /** With the values that the command line gives. */
+    Scale with(@Nullable Integer windowMillis, @Nullable Integer newCoins, @Nullable Long newTransfers) {
+        return new Scale(
+                windowMillis == null ? pace : pace.withWindows(windowMillis),
+                newCoins == null ? coins : newCoins,
+                windowMillis == null ? circulationPace : circulationPace.withWindows(windowMillis),
+                newTransfers == null ? transfers : newTransfers);
     }
 }

@@ -1,10 +1,55 @@
 package org.kingcobra.bench;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bench.measure.Row;
 
-/** A part of the table that can be run alone. */
-@FunctionalInterface
-interface Section {
-    List<Row> run(Stage stage);
+/** The parts of the table, in the order in which they are measured: latency comes after the loads that get its code compiled. */
+enum Section {
+    TRANSFERS("(injected|baseline|ours)-transfers-(1|4000)"),
+    DURABLE("ours-durable-(1|4000)"),
+    BATCH1000("(injected|ours)-1000-(0|1024)"),
+    BATCH100("(injected|ours)-100-(0|1024)|baseline-100-0"),
+    PIPELINED("(injected|bundled|ours)-1-(0|1024)|baseline-1-0"),
+    CLOSED("(bundled|ours)-closed-[18]-(0|1024)|baseline-closed-1-0"),
+    IDLE("(baseline|ours)-idle"),
+    CIRCULATION("ours-circulation-(columns|calls)"),
+    FUSE("fuse-10{1,3}"),
+    /** Runs only when it is named. */
+    CAPACITY("ours-capacity");
+
+    private final String rows;
+
+    Section(String rows) {
+        this.rows = rows;
+    }
+
+    /** The part that has this name, or a row of this name. */
+    static Optional<Section> of(String name) {
+        return Stream.of(values())
+                .filter(part -> name.equals(part.toString()) || name.matches(part.rows))
+                .findAny();
+    }
+
+    List<Row> run(Stage stage) {
+        return switch (this) {
+            case TRANSFERS -> TransferSection.inMemory(stage);
+            case DURABLE -> TransferSection.durable(stage);
+            case BATCH1000 -> new EchoSection(EchoLoad.BATCH_1000).run(stage);
+            case BATCH100 -> new EchoSection(EchoLoad.BATCH_100).run(stage);
+            case PIPELINED -> new EchoSection(EchoLoad.PIPELINED).run(stage);
+            case CLOSED -> new EchoSection(EchoLoad.CLOSED).run(stage);
+            case IDLE -> EchoSection.idle(stage);
+            case CIRCULATION -> new CirculationSection().run(stage);
+            case FUSE -> new FuseSection().run(stage);
+            case CAPACITY -> new CapacitySection(stage).run();
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 }

@@ -1,16 +1,18 @@
 package org.kingcobra.bench;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.kingcobra.bench.measure.Contest;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.peer.BareGroup;
+import org.kingcobra.bench.peer.Baseline;
 import org.kingcobra.bench.peer.BundledClients;
 import org.kingcobra.bench.peer.Injector;
+import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
@@ -18,7 +20,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
-/** What the sections share: how much is measured, and one bare group of the peer, started when somebody first asks for it. */
+/** What the sections share: what is measured, the baseline, and a bare group of the artifact that starts on first use. */
 final class Stage implements AutoCloseable {
     static final int REPLICAS = 4;
 
@@ -30,7 +32,9 @@ final class Stage implements AutoCloseable {
 
     private final Scale scale;
     private final String engine;
-    private final Predicate<String> wanted;
+    private final List<String> only;
+    private final Optional<Baseline> baseline;
+    private final List<Figure> figures = new ArrayList<>();
     private final Consumer<String> progress;
     private Optional<Peer> peer = Optional.empty();
 
@@ -41,30 +45,64 @@ final class Stage implements AutoCloseable {
         }
     }
 
-    Stage(Scale scale, String engine, Predicate<String> wanted, Consumer<String> progress) {
+    Stage(Scale scale, String engine, List<String> only, Optional<Path> checkout, Consumer<String> progress) {
         this.engine = engine;
-        this.wanted = wanted;
+        this.only = only;
+        this.baseline = checkout.map(Baseline::new);
         this.scale = scale;
         this.progress = progress;
     }
 
+    /** Measures the parts and rows that were asked for. */
+    List<Row> run() {
+        List<Row> rows = new ArrayList<>();
+        for (Section section : Section.values()) {
+            if (only.isEmpty()
+                    ? section != Section.CAPACITY
+                    : only.stream().map(Section::of).anyMatch(Optional.of(section)::equals)) {
+                rows.addAll(section.run(this));
+                // idle peers use the processor too
+                stopPeer();
+                baseline.ifPresent(Baseline::rest);
+            }
+        }
+        return rows;
+    }
+
+    void note(Figure figure) {
+        figures.add(figure);
+    }
+
+    List<Figure> figures() {
+        return figures;
+    }
+
+    /** Ours comes last. The baseline joins where it has the same row. */
     List<Row> contest(Contest.Entrant... entrants) {
         return contest(scale.pace(), entrants);
     }
 
     List<Row> contest(Pace pace, Contest.Entrant... entrants) {
-        return new Contest(Stream.of(entrants)
-                        .filter(entrant -> wants(entrant.name()))
-                        .toList())
-                .run(pace, progress);
+        List<Contest.Entrant> all = new ArrayList<>(List.of(entrants));
+        Contest.Entrant ours = all.get(all.size() - 1);
+        String row = "baseline-" + ours.name().replace("ours-", "");
+        if (baseline.isPresent() && Section.of(row).isPresent()) {
+            all.add(
+                    all.size() - 1,
+                    new Contest.Entrant(
+                            row, ours.title(), ours.unit(), baseline.get().load(row)));
+        }
+        all.removeIf(entrant -> !wants(entrant.name()));
+        return new Contest(all).run(pace, progress);
     }
 
     boolean wants(String row) {
-        return wanted.test(row);
+        return only.isEmpty()
+                || only.contains(row)
+                || only.contains(Section.of(row).orElseThrow().toString());
     }
 
-    /** What whoever waits may want to know. */
-    void tell(String what) {
+    void report(String what) {
         progress.accept(what);
     }
 
@@ -90,15 +128,23 @@ final class Stage implements AutoCloseable {
 
     ReplicaGroup group(ClientOptions client, Mount... mounts) {
         progress.accept("starting a group");
-        GroupOptions options = GroupOptions.DEFAULT
+        return Replicas.embedded(REPLICAS, options(client), mounts);
+    }
+
+    GroupOptions options(ClientOptions client) {
+        return GroupOptions.DEFAULT
                 .withEngine(engine)
                 .withSettings(EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
                 .withClient(client);
-        return Replicas.embedded(REPLICAS, options, mounts);
     }
 
     @Override
     public void close() {
+        baseline.ifPresent(Baseline::close);
+        stopPeer();
+    }
+
+    private void stopPeer() {
         peer.ifPresent(started -> started.group().close());
         peer = Optional.empty();
     }

@@ -2,54 +2,76 @@ package org.kingcobra.bench;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Row;
-import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bench.peer.TemporaryFolder;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.mac.Ledger;
+import org.kingcobra.bft.Replicas;
 
 /**
- * Coins that change hands: thousands of transfers in one signed envelope, or every transfer signed alone. The peer is handed
- * requests of the same size, which it orders and does not look into.
+ * Coins that change hands: thousands of transfers in one signed envelope, or every transfer signed alone. The artifact
+ * orders requests of the same size and does not look into them.
  */
-final class TransferSection implements Section {
-    private static final String UNIT = "transfers";
-    private static final int COALESCED = 4_000;
-    private static final int COALESCED_IN_FLIGHT = 2;
-    private static final int SINGLE_IN_FLIGHT = 64;
+final class TransferSection {
+    static final String UNIT = "transfers";
+    static final Pipeline.Shape COALESCED = new Pipeline.Shape(EchoLoad.CLIENTS, 2, 4_000);
 
-    private final int coinsPerClient;
+    private static final List<Pipeline.Shape> SHAPES = List.of(COALESCED, new Pipeline.Shape(EchoLoad.CLIENTS, 64, 1));
+    private static final int COINS = 1_000_000;
 
-    TransferSection(int coinsPerClient) {
-        this.coinsPerClient = coinsPerClient;
+    private TransferSection() {}
+
+    static List<Row> inMemory(Stage stage) {
+        List<Row> rows = new ArrayList<>();
+        try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
+            Purses purses = new Purses(group, COINS);
+            for (Pipeline.Shape shape : SHAPES) {
+                String name = "transfers-" + shape.operations();
+                byte[] body = new byte[purses.bytesOf(shape.operations())];
+                Load injected =
+                        Load.lazy(() -> new Pipeline(shape, stage.injector().sending(body, EchoLoad.CLIENTS)));
+                rows.addAll(stage.contest(
+                        new Entrant("injected-" + name, title(shape), UNIT, injected),
+                        new Entrant(
+                                "ours-" + name,
+                                title(shape),
+                                UNIT,
+                                new Pipeline(shape, purses.moving(shape.operations())))));
+            }
+        }
+        return rows;
     }
 
-    @Override
-    public List<Row> run(Stage stage) {
-        ClientOptions options = EchoLoad.PIPELINED.clientOptions();
-        try (ReplicaGroup group = stage.group(options, Ledger.mount(Purses.configuration()))) {
-            Purses purses = new Purses(group, EchoLoad.CLIENTS, coinsPerClient);
-            List<Row> rows = new ArrayList<>();
-            rows.addAll(compare(stage, purses, COALESCED, COALESCED_IN_FLIGHT));
-            rows.addAll(compare(stage, purses, 1, SINGLE_IN_FLIGHT));
+    /** No rows on the artifact's engine, which writes no files. */
+    static List<Row> durable(Stage stage) {
+        GroupOptions options = stage.options(EchoLoad.PIPELINED.clientOptions());
+        List<Row> rows = new ArrayList<>();
+        if (options.engine().equals(Optional.of("bftsmart"))) {
             return rows;
         }
+        try (TemporaryFolder folder = TemporaryFolder.create();
+                ReplicaGroup group = Replicas.embedded(
+                        Stage.REPLICAS, options.withFolder(folder.path(), Durability.DURABLE), Holders.ledger())) {
+            Purses purses = new Purses(group, COINS);
+            for (Pipeline.Shape shape : SHAPES) {
+                rows.addAll(stage.contest(new Entrant(
+                        "ours-durable-" + shape.operations(),
+                        title(shape) + ", DURABLE on " + folder.fileSystem(),
+                        UNIT,
+                        new Pipeline(shape, purses.moving(shape.operations())))));
+            }
+        }
+        return rows;
     }
 
-    private static List<Row> compare(Stage stage, Purses purses, int transfers, int inFlight) {
-        String title = transfers == 1
+    private static String title(Pipeline.Shape shape) {
+        return shape.operations() == 1
                 ? "transfers, every one signed alone"
-                : "transfers, " + transfers + " in a signed envelope";
-        Pipeline.Shape shape = new Pipeline.Shape(EchoLoad.CLIENTS, inFlight, transfers);
-        byte[] body = new byte[purses.bytesOf(transfers)];
-        return stage.contest(
-                new Entrant(
-                        "injected-transfers-" + transfers,
-                        title,
-                        UNIT,
-                        Load.lazy(() -> new Pipeline(shape, stage.injector().sending(body, EchoLoad.CLIENTS)))),
-                new Entrant("ours-transfers-" + transfers, title, UNIT, new Pipeline(shape, purses.moving(transfers))));
+                : "transfers, " + shape.operations() + " in a signed envelope";
     }
 }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.ExitCode;
@@ -38,11 +40,32 @@ class BenchCommandTest {
         assertTrue(out.toString().startsWith("{\"schema\":\"kingcobra.bench\",\"version\":1,"), out::toString);
     }
 
+    @Test
+    void oneRowRunsAlone() {
+        assertEquals(ExitCode.OK, run("bench", "--only", "fuse-100", "--window-millis", "1"), err::toString);
+        assertEquals(
+                1,
+                out.toString()
+                        .lines()
+                        .filter(line -> line.startsWith("  fuse-"))
+                        .count());
+    }
+
+    @Test
+    void aBaselineThatIsNotBuiltIsReportedBeforeAnythingRuns(@TempDir Path empty) {
+        assertEquals(ExitCode.GROUP_FAILED, run("bench", "--targets", "--baseline", empty.toString()));
+        assertTrue(err.toString().contains("./kingcobra version"), err::toString);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "--only nothing",
                 "--window-millis 0",
+                "--only baseline-1-0",
+                "--targets --only fuse",
+                "--coins 5",
+                "--transfers 0",
                 "--kills 0",
                 "--kills many",
                 "--jmh --kills",

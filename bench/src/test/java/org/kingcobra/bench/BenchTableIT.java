@@ -29,6 +29,11 @@ class BenchTableIT {
             "ours-transfers-1",
             "ours-circulation-columns",
             "ours-circulation-calls",
+            "ours-durable-4000",
+            "ours-capacity",
+            "ours-idle,",
+            "ceiling:",
+            "heap of a replica",
             "floor");
 
     @Test
@@ -46,7 +51,9 @@ class BenchTableIT {
                     "bench",
                     "--quick",
                     "--window-millis=20",
-                    "--only=closed,pipelined,transfers,circulation");
+                    "--coins=1024000",
+                    "--transfers=5000",
+                    "--only=closed,pipelined,transfers,circulation,ours-durable-4000,idle,capacity");
             assertEquals(ExitCode.OK, status, err::toString);
         } finally {
             System.setOut(systemOut);

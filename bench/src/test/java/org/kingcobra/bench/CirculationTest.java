@@ -43,7 +43,7 @@ class CirculationTest {
     @Test
     void everyDrawnCoinMovesByTheSignatureOfItsHolderAndAllCoinsTakePart() {
         for (int transfers : new int[] {1, 40}) {
-            try (ReplicaGroup group = Replicas.embedded(1, Ledger.mount(Circulation.configuration()))) {
+            try (ReplicaGroup group = Replicas.embedded(1, Holders.ledger())) {
                 send(new Circulation(group, PEOPLE, COINS, transfers), COMMANDS * 40 / transfers, 3);
                 assertEquals(List.of(), failures);
                 assertEquals(List.of(), group.look(0, Ledger.class, Ledger::audit));
@@ -64,7 +64,7 @@ class CirculationTest {
 
     @Test
     void soFewCoinsThatNoCommandMightFillAreRefused() {
-        try (ReplicaGroup group = Replicas.embedded(1, Ledger.mount(Circulation.configuration()))) {
+        try (ReplicaGroup group = Replicas.embedded(1, Holders.ledger())) {
             assertThrows(IllegalArgumentException.class, () -> new Circulation(group, PEOPLE, COINS, 41));
         }
     }

@@ -38,11 +38,28 @@ public final class JsonReport {
                 row(json, row);
             }
             json.writeEndArray();
+            json.writeArrayFieldStart("figures");
+            for (Figure figure : report.figures()) {
+                figure(json, figure);
+            }
+            json.writeEndArray();
             json.writeEndObject();
         } catch (IOException e) {
             throw new AssertionError("a string writer does no input or output", e);
         }
         return text.toString();
+    }
+
+    private static void figure(JsonGenerator json, Figure figure) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("name", figure.name());
+        json.writeNumberField("value", figure.value());
+        json.writeStringField("unit", figure.unit());
+        if (figure.target().isPresent()) {
+            optional(json, figure.isUpperBound() ? "atMost" : "atLeast", figure.target());
+            json.writeBooleanField("met", figure.isMet());
+        }
+        json.writeEndObject();
     }
 
     private static void machine(JsonGenerator json, Machine machine) throws IOException {

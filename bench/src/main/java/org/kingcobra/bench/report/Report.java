@@ -9,8 +9,9 @@ import org.kingcobra.bench.measure.Row;
  *
  * @param engine that our group ran on
  */
-public record Report(Machine machine, String engine, Pace pace, List<Row> rows) {
+public record Report(Machine machine, String engine, Pace pace, List<Row> rows, List<Figure> figures) {
     public Report {
         rows = List.copyOf(rows);
+        figures = List.copyOf(figures);
     }
 }

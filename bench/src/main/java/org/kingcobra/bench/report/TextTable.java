@@ -38,7 +38,25 @@ public final class TextTable {
             }
             row(text, row);
         }
+        text.append(report.figures().isEmpty() ? "" : "\ntargets, for two quiet cores\n");
+        report.figures()
+                .forEach(figure -> line(
+                        text,
+                        "  %-46s %12s %-12s %s",
+                        figure.name(),
+                        times(figure.value()),
+                        figure.unit(),
+                        verdict(figure)));
         return text.toString();
+    }
+
+    private static String verdict(Figure figure) {
+        if (figure.target().isEmpty()) {
+            return "";
+        }
+        return (figure.isMet() ? "met     " : "MISSED  ")
+                + (figure.isUpperBound() ? "<= " : ">= ")
+                + number(figure.target().getAsDouble());
     }
 
     private static List<String> header(Report report) {

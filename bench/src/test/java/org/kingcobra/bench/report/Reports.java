@@ -27,7 +27,7 @@ final class Reports {
                         "ours-closed-1-0",
                         TITLE,
                         "operations",
-                        List.of(Windows.of(4_000, 2), Windows.of(6_000, 2)),
+                        List.of(Windows.of(4_000, 2).withCpu(6_000_000), Windows.of(6_000, 2)),
                         List.of(new Ratio("bundled-closed-1-0", new Spread(3, 2, 4))))
                 .with(ImmutableMap.of("clients", 1));
         Row fuse = new Row(
@@ -36,6 +36,13 @@ final class Reports {
                 "fusions",
                 List.of(Windows.allocating(20_000_000, 0), Windows.allocating(20_000_000, 20_000_000)),
                 List.of(new Ratio("gate", new Spread(2, 2, 2))));
-        return new Report(machine, "bftsmart", new Pace(2, 1_000, 500), List.of(peer, ours, fuse));
+        return new Report(
+                machine,
+                "bftsmart",
+                new Pace(2, 1_000, 500),
+                List.of(peer, ours, fuse),
+                List.of(
+                        Figure.of("rate", 5, "times").atLeast(5),
+                        Figure.of("time", 2, "us").atMost(1)));
     }
 }

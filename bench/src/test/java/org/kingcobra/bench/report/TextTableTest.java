@@ -19,11 +19,15 @@ class TextTableTest {
                 times its peer [min .. max]
                 closed loop, 1 client, 0 B
                   bundled-closed-1-0                2,000  [1,000 .. 3,000]                    -      1.000      1.000        -
-                  ours-closed-1-0                   5,000  [4,000 .. 6,000]                    -      2.001      2.001        -  \
+                  ours-closed-1-0                   5,000  [4,000 .. 6,000]                1.500      2.001      2.001        -  \
                 3.00 bundled-closed-1-0 [2.00 .. 4.00]
                 fusions, N 10 tau 2
                   fuse-10                      20,000,000  [20,000,000 .. 20,000,000]          -          -          -      0.5  \
                 2.00 gate [2.00 .. 2.00]
+
+                targets, for two quiet cores
+                  rate                                                   5.00 times        met     >= 5.0
+                  time                                                   2.00 us           MISSED  <= 1.0
                 """, TextTable.of(Reports.sample()));
     }
 

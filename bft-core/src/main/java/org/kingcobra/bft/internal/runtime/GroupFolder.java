@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.crypto.KeyFiles;
@@ -29,6 +30,7 @@ import org.kingcobra.bft.model.Identity;
  */
 record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static final String GENESIS = "genesis";
+    private static final String INTERVAL = "checkpoint-interval";
 
     /** The files are protected by who may read them: whoever starts the group must be able to without being asked. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
@@ -51,10 +53,10 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * @param ifNew what it is to be if the folder holds none
      * @throws GroupStartException if the folder cannot be read or written, or holds a group of another size
      */
-    static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew) {
+    static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew, int intervalIfNew) {
         try (FileStorage files = FileStorage.open(folder)) {
             if (!files.files().contains(GENESIS)) {
-                setUp(folder, files, ifNew, identitiesIfNew);
+                setUp(folder, files, ifNew, identitiesIfNew, intervalIfNew);
             }
             Genesis genesis = decode(folder, files.read(GENESIS));
             if (!genesis.size().equals(ifNew.size())) {
@@ -65,6 +67,26 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         } catch (IOException | KeyFileException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** The interval that the group's logs were written with, whatever heap it has now. */
+    static int checkpointInterval(Path folder) {
+        Path file = folder.resolve(INTERVAL);
+        String expected = "expected a checkpoint interval in " + file + ": restore the file, or choose another folder";
+        try {
+            String text = Files.readString(file);
+            return IntStream.rangeClosed(1, SmartEngine.CHECKPOINT_INTERVAL_MAX)
+                    .filter(interval -> text.equals(intervalText(interval)))
+                    .findAny()
+                    .orElseThrow(() -> new GroupStartException(expected));
+        } catch (IOException e) {
+            throw new GroupStartException(expected, e);
+        }
+    }
+
+    /** Written twice, so that damage shows. */
+    private static String intervalText(int interval) {
+        return (interval + "\n").repeat(2);
     }
 
     private static List<Identity> keys(Path folder, Genesis genesis) throws KeyFileException {
@@ -81,7 +103,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         return identities;
     }
 
-    private static void setUp(Path folder, FileStorage files, Genesis genesis, List<Identity> identities)
+    private static void setUp(Path folder, FileStorage files, Genesis genesis, List<Identity> identities, int interval)
             throws IOException, KeyFileException {
         for (int seat = 0; seat < identities.size(); seat++) {
             Path key = key(folder, seat);
@@ -100,6 +122,8 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                 write(folder, own, () -> FirstBoot.init(own));
             }
         }
+        files.delete(INTERVAL);
+        write(folder, files, () -> files.append(INTERVAL, ByteString.copyFromUtf8(intervalText(interval))));
         write(folder, files, () -> files.append(GENESIS, encode(genesis)));
     }
 

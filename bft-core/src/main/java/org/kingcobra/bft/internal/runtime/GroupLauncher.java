@@ -50,7 +50,8 @@ public final class GroupLauncher implements Replicas.Launcher {
         } else if (options.folder().isEmpty()) {
             group = smart(genesis, identities, options, List.of(mounts), wrapper);
         } else {
-            GroupFolder folder = GroupFolder.open(options.folder().get().path(), genesis, identities);
+            GroupFolder folder = GroupFolder.open(
+                    options.folder().get().path(), genesis, identities, SmartEngine.checkpointInterval(options));
             if (options.nonce().isPresent() && !folder.genesis().equals(genesis)) {
                 throw new GroupStartException(
                         "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());

@@ -15,8 +15,8 @@ import org.kingcobra.bft.model.GroupSize;
 final class SmartEngine implements OrderingEngine {
     static final String NAME = "smart";
 
-    private static final int CHECKPOINT_INTERVAL_MAX = 64;
-    private static final int CHECKPOINT_INTERVAL_IN_FOLDER = 32;
+    /** A checkpoint digests every page that changed, which under random writes is the whole state. */
+    static final int CHECKPOINT_INTERVAL_MAX = 256;
     /** One part in so many of the heap is for batches that are kept for others, if all are as large as they may be. */
     private static final int KEPT_BATCHES_SHARE = 4;
 
@@ -38,7 +38,9 @@ final class SmartEngine implements OrderingEngine {
         OrderSettings usual = OrderSettings.DEFAULT;
         return new OrderSettings(
                 usual.window(),
-                checkpointInterval(usual.window(), options),
+                options.folder()
+                        .map(folder -> GroupFolder.checkpointInterval(folder.path()))
+                        .orElseGet(() -> checkpointInterval(options)),
                 options.settings().batchEnvelopesMax(),
                 options.settings().envelopeBytesMax(),
                 usual.pendingEnvelopesMax(),
@@ -48,14 +50,9 @@ final class SmartEngine implements OrderingEngine {
                 OrderSettings.Shortcuts.USUAL);
     }
 
-    /**
-     * Batches are kept until the second checkpoint after them, so a small heap takes checkpoints more often. A group in a folder may start
-     * with another heap the next time, and must keep to what its log was written with.
-     */
-    private static int checkpointInterval(int window, GroupOptions options) {
-        if (options.folder().isPresent()) {
-            return CHECKPOINT_INTERVAL_IN_FOLDER;
-        }
+    /** Batches are kept until the second checkpoint after them, so a small heap takes checkpoints more often. */
+    static int checkpointInterval(GroupOptions options) {
+        int window = OrderSettings.DEFAULT.window();
         long batches = Runtime.getRuntime().maxMemory()
                 / KEPT_BATCHES_SHARE
                 / options.settings().envelopeBytesMax();

@@ -17,6 +17,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
@@ -112,6 +113,17 @@ class GroupInFolderTest {
         GroupStartException refused =
                 assertThrows(GroupStartException.class, () -> new ContractGroup(7, GroupOptions.in(folder)));
         assertTrue(String.valueOf(refused.getMessage()).contains("7"), refused.getMessage());
+    }
+
+    @Test
+    void aFolderKeepsItsCheckpointInterval() throws IOException {
+        start().close();
+        GroupOptions other = GroupOptions.in(folder).withSettings(new EngineSettings(2_000, 400, 1 << 30));
+        assertEquals(
+                SmartEngine.checkpointInterval(GroupOptions.DEFAULT),
+                SmartEngine.settings(other).checkpointInterval());
+        Files.writeString(folder.resolve("checkpoint-interval"), "88\n89\n");
+        assertThrows(GroupStartException.class, this::start);
     }
 
     @Test

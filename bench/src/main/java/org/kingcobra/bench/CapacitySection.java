@@ -1,0 +1,104 @@
+package org.kingcobra.bench;
+
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.report.Figure;
+import org.kingcobra.bft.ReplicaGroup;
+
+/** One long run on a large ledger: what checkpoints add to an operation, how far the group gets, and its heap. */
+final class CapacitySection {
+    static final int COINS_MIN = 100_000;
+
+    private static final int COIN_BYTES_MAX = 24;
+    private static final int HOP_BYTES_MAX = 32;
+    private static final int DELAY_MILLIS_MAX = 50;
+    /** Each is one decision, so these span at least three checkpoints. */
+    private static final int PROBES = 800;
+    /** Enough to change every page of ten million coins between two checkpoints. */
+    private static final int PROBE_TRANSFERS = 250;
+
+    private static final double MEBIBYTE = 1 << 20;
+
+    private final Stage stage;
+    private final Scale scale;
+    private long transfers;
+
+    CapacitySection(Stage stage) {
+        this.stage = stage;
+        this.scale = stage.scale();
+    }
+
+    List<Row> run() {
+        long heapBefore = liveHeapBytes();
+        try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
+            Purses purses = new Purses(group, scale.coins());
+            List<Window> windows = transfer(purses);
+            noteHeap((liveHeapBytes() - heapBefore - purses.heapBytes()) / Stage.REPLICAS);
+            noteDelay(purses);
+            noteState(group);
+            String title = String.format(Locale.ROOT, "capacity: %,d coins, no warm-up", scale.coins());
+            return List.of(new Row("ours-capacity", title, TransferSection.UNIT, windows, List.of()));
+        }
+    }
+
+    private List<Window> transfer(Purses purses) {
+        Load load = new Pipeline(TransferSection.COALESCED, purses.moving(TransferSection.COALESCED.operations()));
+        List<Window> windows = new ArrayList<>();
+        while (transfers < scale.transfers()) {
+            stage.report(transfers + " of " + scale.transfers() + " transfers");
+            Window window = load.measure(scale.pace().windowNanos());
+            windows.add(window);
+            transfers += window.operations();
+        }
+        stage.note(Figure.of("transfers in one run", (double) transfers, "").atLeast((double) Scale.FULL.transfers()));
+        return windows;
+    }
+
+    /** Minting a coin leaves a hop too. */
+    private void noteHeap(long bytes) {
+        long allowed = (long) COIN_BYTES_MAX * scale.coins() + HOP_BYTES_MAX * (scale.coins() + transfers);
+        stage.note(Figure.of("heap of a replica (24 B a coin, 32 B a hop)", bytes / MEBIBYTE, "MiB")
+                .atMost(allowed / MEBIBYTE));
+    }
+
+    /** One operation at a time, so none waits in a queue. Every delay counts, also a pause of the collector. */
+    private void noteDelay(Purses purses) {
+        Load probe = new Pipeline(new Pipeline.Shape(1, 1, PROBE_TRANSFERS), purses.moving(PROBE_TRANSFERS));
+        Histogram nanos = new Histogram(Window.LATENCY_DIGITS);
+        long probes = Math.min(PROBES, 1 + scale.transfers() / PROBE_TRANSFERS);
+        while (nanos.getTotalCount() < probes) {
+            stage.report("measuring checkpoints");
+            nanos.add(probe.run(scale.pace().windowNanos()).latencyNanos());
+        }
+        long median = nanos.getValueAtPercentile(50);
+        stage.note(Figure.of("median of " + nanos.getTotalCount() + " operations, one at a time", median / 1e6, "ms"));
+        stage.note(Figure.of("their 99th percentile", nanos.getValueAtPercentile(99) / 1e6, "ms"));
+        stage.note(Figure.of("their longest delay beyond the median", (nanos.getMaxValue() - median) / 1e6, "ms")
+                .atMost(DELAY_MILLIS_MAX));
+    }
+
+    private void noteState(ReplicaGroup group) {
+        for (int replica = 0; replica < Stage.REPLICAS; replica++) {
+            if (!group.status(replica).running()) {
+                throw new LoadFailedException("replica " + replica + " has stopped; the log says why");
+            }
+        }
+        long bytes = group.snapshot(0).pages().stream()
+                .mapToLong(page -> page.bytes().size())
+                .sum();
+        stage.note(Figure.of("state of a replica", bytes / MEBIBYTE, "MiB"));
+    }
+
+    private static long liveHeapBytes() {
+        ManagementFactory.getMemoryMXBean().gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+}

@@ -1,0 +1,112 @@
+package org.kingcobra.bench;
+
+import com.google.protobuf.ByteString;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.Spend;
+
+/** The clients of a load of transfers. A transfer is one {@code long}, so that the load generator costs little. */
+final class Holders {
+    private static final Identity MINT = Identities.wellKnown("bench mint");
+    private static final int MINTED_TOGETHER = 100_000;
+    private static final int HOP_SHIFT = 9;
+    private static final int COIN_SHIFT = 33;
+
+    private final List<Client> clients;
+    private final ClientId[] ids;
+    private final int coins;
+
+    /** Mints coins from serial number 1 on, an equal share for each of at most 512 people. */
+    Holders(ReplicaGroup group, int people, int coins) {
+        this.clients = Stream.generate(() -> group.client(Identities.generate()))
+                .limit(people)
+                .toList();
+        this.ids = clients.stream().map(Client::id).toArray(ClientId[]::new);
+        this.coins = coins;
+        try (Client mint = group.client(MINT)) {
+            for (int person = 0; person < people; person++) {
+                issue(mint, person);
+            }
+        }
+    }
+
+    private void issue(Client mint, int person) {
+        int end = firstCoin(person + 1);
+        for (int coin = firstCoin(person); coin < end; coin += MINTED_TOGETHER) {
+            Reply reply = mint.execute(
+                    Ledger.TAG, LedgerCommands.mint(1, Math.min(MINTED_TOGETHER, end - coin), ids[person], coin));
+            if (!reply.isDone()) {
+                throw new LoadFailedException("the ledger refused to mint with status " + reply.status());
+            }
+        }
+    }
+
+    static Mount ledger() {
+        return Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE));
+    }
+
+    /** Where a person's share of the minted coins begins. */
+    int firstCoin(int person) {
+        return 1 + (int) ((long) coins * person / ids.length);
+    }
+
+    static long transfer(int coin, int hop, int receiver) {
+        return (long) coin << COIN_SHIFT | (long) hop << HOP_SHIFT | receiver;
+    }
+
+    static int coin(long transfer) {
+        return (int) (transfer >>> COIN_SHIFT);
+    }
+
+    static int hop(long transfer) {
+        return (int) (transfer >>> HOP_SHIFT) & ((1 << (COIN_SHIFT - HOP_SHIFT)) - 1);
+    }
+
+    static int receiver(long transfer) {
+        return (int) transfer & ((1 << HOP_SHIFT) - 1);
+    }
+
+    ByteString command(long[] transfers) {
+        List<Spend> spends = new AbstractList<>() {
+            @Override
+            public Spend get(int i) {
+                return new Spend(new CoinId(coin(transfers[i])), hop(transfers[i]), ids[receiver(transfers[i])]);
+            }
+
+            @Override
+            public int size() {
+                return transfers.length;
+            }
+        };
+        return transfers.length == 1 ? LedgerCommands.transfer(spends) : LedgerCommands.transferBatch(spends);
+    }
+
+    /** Submits one command, and passes its transfers on when all are done. */
+    void send(int holder, long[] transfers, Pipeline.Receipt receipt, Consumer<long[]> done) {
+        var unused = clients.get(holder).submit(Ledger.TAG, command(transfers)).whenComplete((reply, failure) -> {
+            if (failure != null) {
+                receipt.failed(failure.toString());
+            } else if (!reply.isDone() || !reply.result().isEmpty()) { // statuses come only with a refusal
+                receipt.failed("the ledger refused transfers with status " + reply.status());
+            } else {
+                done.accept(transfers);
+                receipt.answered();
+            }
+        });
+    }
+}

@@ -1,0 +1,131 @@
+package org.kingcobra.bench;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.report.Figure;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Invariants;
+
+/** The project's targets for speed on two quiet cores, set against the rows that were measured. */
+final class Targets {
+    /** What {@code --targets} measures. */
+    static final List<String> ROWS = List.of(
+            "injected-transfers-4000",
+            "baseline-transfers-4000",
+            "ours-transfers-4000",
+            "ours-durable-4000",
+            "injected-100-0",
+            "baseline-100-0",
+            "ours-100-0",
+            "injected-1-0",
+            "bundled-1-0",
+            "baseline-1-0",
+            "ours-1-0",
+            "bundled-closed-1-0",
+            "baseline-closed-1-0",
+            "ours-closed-1-0",
+            "idle");
+
+    private static final int ROUNDS = 15;
+    private static final int SIGNATURES = 256;
+    private static final int HASHED_BYTES = 1 << 20;
+
+    private Targets() {}
+
+    static List<Figure> of(List<Row> rows) {
+        List<Figure> figures = new ArrayList<>();
+        for (Row row : rows) {
+            figures.addAll(
+                    switch (row.name()) {
+                        case "ours-1-0", "ours-transfers-4000" -> timesBaseline(row, 5);
+                        case "ours-100-0" -> timesBaseline(row, 6);
+                        default -> List.of();
+                    });
+            figures.addAll(
+                    switch (row.name()) {
+                        case "ours-1-0" -> signatureCeiling(row);
+                        case "ours-transfers-4000" -> List.of(rate(row).atLeast(3e6), cpu(row).atMost(0.6), hashing());
+                        case "ours-durable-4000" -> List.of(rate(row).atLeast(2e6), cpu(row).atMost(1));
+                        case "ours-closed-1-0" ->
+                            List.of(Figure.of(
+                                            row.name() + ", median latency",
+                                            1e3 * row.latencyMillis(50).orElseThrow(),
+                                            "us")
+                                    .atMost(500));
+                        default -> List.of();
+                    });
+        }
+        return figures;
+    }
+
+    private static List<Figure> timesBaseline(Row row, double least) {
+        return row.ratios().stream()
+                .filter(ratio -> ratio.peer().startsWith("baseline-"))
+                .map(ratio -> Figure.of(
+                                row.name() + " against the baseline",
+                                ratio.times().median(),
+                                "times")
+                        .atLeast(least))
+                .toList();
+    }
+
+    private static Figure rate(Row row) {
+        return Figure.of(row.name(), row.perSecond().median(), "a second");
+    }
+
+    private static Figure cpu(Row row) {
+        return Figure.of(row.name() + ", CPU time", row.cpuMicros().orElseThrow(), "us");
+    }
+
+    /** Says how this processor compares to the one for which the targets were set. */
+    private static Figure hashing() {
+        byte[] bytes = new byte[HASHED_BYTES];
+        return Figure.of(
+                "SHA-256 on one core",
+                HASHED_BYTES
+                        / micros(1, i -> bytes[0] = Digest.of(bytes).bytes().byteAt(0)),
+                "MB/s");
+    }
+
+    /** Each operation is signed once and verified by every replica. No group is faster than that alone allows. */
+    private static List<Figure> signatureCeiling(Row row) {
+        Identity signer = Identities.generate();
+        Digest[] digests = new Digest[SIGNATURES];
+        Arrays.setAll(digests, i -> Digest.hasher().add(i).digest());
+        ByteString[] signatures = new ByteString[SIGNATURES];
+        double sign = micros(SIGNATURES, i -> signatures[i] = signer.sign(digests[i]));
+        double verify = micros(
+                SIGNATURES,
+                i -> Invariants.check(
+                        Ed25519.fastest().verify(signer.id(), digests[i], signatures[i]),
+                        "expected a valid signature"));
+        double ceiling = 1e6 * Runtime.getRuntime().availableProcessors() / (Stage.REPLICAS * verify + sign);
+        return List.of(
+                Figure.of("t_sign", sign, "us"),
+                Figure.of("t_verify", verify, "us"),
+                Figure.of("ceiling: cores / (n * t_verify + t_sign)", ceiling, "a second"),
+                Figure.of(
+                        row.name() + " against that ceiling",
+                        100 * row.perSecond().median() / ceiling,
+                        "%"));
+    }
+
+    /** The time of one call in the fastest round. */
+    private static double micros(int calls, IntConsumer call) {
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < ROUNDS; round++) {
+            long start = System.nanoTime();
+            IntStream.range(0, calls).forEach(call);
+            least = Math.min(least, System.nanoTime() - start);
+        }
+        return least / 1e3 / calls;
+    }
+}
