@@ -4,11 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.Answer.Done;
 import org.kingcobra.request.wire.MarketCommand;
 import org.kingcobra.request.wire.Number;
 

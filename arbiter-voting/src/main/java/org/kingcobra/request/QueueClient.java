@@ -2,7 +2,8 @@ package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
-import org.kingcobra.request.Answer.Done;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.request.wire.Acknowledge;
 import org.kingcobra.request.wire.Claim;
 import org.kingcobra.request.wire.Claimed;

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.Mount;

@@ -18,6 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.Statistics;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.request.QueueClient.ClaimedItem;

@@ -58,7 +58,8 @@ class QuickstartIT {
         Path module = Path.of("").toAbsolutePath();
         List<String> readme = Files.readAllLines(module.resolveSibling("README.md"));
         List<String> source = Files.readAllLines(module.resolve("src/test/java/org/kingcobra/docs/QuickstartIT.java"));
-        List<String> shown = readme.subList(readme.indexOf("```java") + 1, readme.indexOf("```"));
+        List<String> rest = readme.subList(readme.indexOf("```java") + 1, readme.size());
+        List<String> shown = rest.subList(0, rest.indexOf("```"));
         List<String> tested = source.subList(source.indexOf("    // quickstart") + 1, source.indexOf("    // end"));
         assertEquals(tested.stream().map(line -> line.replaceFirst("^    ", "")).toList(), shown);
         assertTrue(readme.indexOf("```java") < 25);

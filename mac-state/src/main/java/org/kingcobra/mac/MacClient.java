@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
@@ -196,7 +198,7 @@ public final class MacClient {
     private <T> CompletableFuture<Answer<T>> hold(
             List<Spend> spends, long deadlineMicros, Function<HoldReply, T> value) {
         return submit(spends, LedgerCommands.hold(spends, deadlineMicros))
-                .thenApply(reply -> Answer.of(reply, () -> value.apply(parse(HoldReply.parser(), reply.result()))));
+                .thenApply(reply -> answer(reply, () -> value.apply(parse(HoldReply.parser(), reply.result()))));
     }
 
     /**
@@ -256,13 +258,13 @@ public final class MacClient {
     /** A coin's newest {@link Trail#HOPS_MAX} holders with their proofs; {@code fromHop} 0, or where a part before ended. */
     public CompletableFuture<Answer<Trail>> trail(CoinId coin, long fromHop) {
         return submit(LedgerCommands.trail(coin, fromHop))
-                .thenApply(reply -> Answer.of(reply, () -> decoded(Trail.decode(reply.result()))));
+                .thenApply(reply -> answer(reply, () -> decoded(Trail.decode(reply.result()))));
     }
 
     /** As {@link #trail}, to be shown to somebody who believes the root of the ledger's state and nobody's word. */
     public CompletableFuture<Answer<TrailProof>> trailProof(CoinId coin, long fromHop) {
         return submit(LedgerCommands.trailProof(coin, fromHop))
-                .thenApply(reply -> Answer.of(reply, () -> decoded(TrailProof.decode(reply.result()))));
+                .thenApply(reply -> answer(reply, () -> decoded(TrailProof.decode(reply.result()))));
     }
 
     CompletableFuture<Reply> submit(ByteString command) {
@@ -275,7 +277,7 @@ public final class MacClient {
 
     private <M extends MessageLite, T> CompletableFuture<Answer<T>> ask(
             ByteString command, Parser<M> parser, Function<M, T> value) {
-        return submit(command).thenApply(reply -> Answer.of(reply, () -> value.apply(parse(parser, reply.result()))));
+        return submit(command).thenApply(reply -> answer(reply, () -> value.apply(parse(parser, reply.result()))));
     }
 
     static long againMicros(Reply reply) {
@@ -306,5 +308,10 @@ public final class MacClient {
         return decoded.match(value -> value, reason -> {
             throw new IllegalStateException(reason);
         });
+    }
+
+    private static <T> Answer<T> answer(Reply reply, Supplier<T> value) {
+        LedgerStatus status = LedgerStatus.of(reply);
+        return new Answer<>(status, status.isDone() ? Optional.of(value.get()) : Optional.empty(), "");
     }
 }

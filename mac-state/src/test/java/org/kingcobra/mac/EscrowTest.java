@@ -161,7 +161,6 @@ class EscrowTest {
             MacClient carol = new MacClient(new DirectClient(crowded.harness, key));
             if (!carol.hold(left.subList(0, 1), BOB.id(), DEADLINE_MICROS)
                     .join()
-                    .status()
                     .isDone()) {
                 break;
             }

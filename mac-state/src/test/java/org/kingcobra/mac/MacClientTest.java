@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.Identity;
 
 class MacClientTest {

@@ -42,8 +42,7 @@ final class Paying implements Activity {
             place.all()
                     .forEach(one -> place.once(
                             "coins for " + one,
-                            () -> purse.mint(VALUE, COINS_EACH, one)
-                                    .thenApply(answer -> answer.status().isDone())));
+                            () -> purse.mint(VALUE, COINS_EACH, one).thenApply(answer -> answer.isDone())));
             if (random.below(KINDS) < place.all().size()) { // as many as others retire
                 place.expect(purse.mint(VALUE, 1, random.pick(place.all())));
             }

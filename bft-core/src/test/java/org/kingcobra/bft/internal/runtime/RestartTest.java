@@ -3,27 +3,34 @@ package org.kingcobra.bft.internal.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Reply;
 
 /** Replicas that crash and come back while clients work. */
 class RestartTest {
-    private static final int CRASHES = 8;
+    private static final int CRASHES = Boolean.getBoolean("kingcobra.nightly") ? 100 : 8;
     private static final int OPERATIONS_BETWEEN = 50;
 
-    @Test
-    void replicasThatCrashInTurnsComeBackAndNothingIsLostOrDoneTwice() {
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "DURABLE"})
+    void replicasThatCrashInTurnsComeBackAndNothingIsLostOrDoneTwice(Durability durability, @TempDir Path folder) {
+        GroupOptions options = durability == Durability.MEMORY ? GroupOptions.DEFAULT : GroupOptions.in(folder);
         long seed = System.nanoTime();
         Random random = new Random(seed);
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
-        try (ContractGroup contract = new ContractGroup(4, GroupOptions.DEFAULT);
+        try (ContractGroup contract = new ContractGroup(4, options);
                 Client client = contract.client()) {
             for (int crash = 0; crash < CRASHES; crash++) {
                 int replica = random.nextInt(4);
@@ -37,6 +44,8 @@ class RestartTest {
             ContractGroup.awaitAll(replies);
             replies.forEach(CompletableFuture::join);
             ContractSupport.assertOneHistory(contract, replies.size());
+            System.out.println(durability + ": " + CRASHES + " crashes, " + replies.size()
+                    + " operations, each executed once, all four replicas equal");
         }
     }
 

@@ -1,33 +1,30 @@
-package org.kingcobra.request;
+package org.kingcobra.bft;
 
 import java.util.Optional;
-import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Status;
 
 /**
- * What the market answered.
+ * A service's reply with a typed value, as the clients of services return it.
  *
- * @param status {@link HostStatus#DONE}, or says why not: a {@link MarketStatus}, a {@link HostStatus}, or a status of a service above the
- *     market, such as the arbiters'
+ * @param status done, or the reason why not: a status of this service, of another one that took part, or of the host
  * @param value present if and only if it is done
  * @param explanation more about a refusal; may be empty
  */
 public record Answer<T>(Status status, Optional<T> value, String explanation) {
-    /** The value of an answer that has none to tell but that it is done. */
+    /** The value of an answer that only says it is done. */
     public enum Done {
         DONE
     }
 
-    static <T> Answer<T> done(T value) {
+    public static <T> Answer<T> done(T value) {
         return new Answer<>(HostStatus.DONE, Optional.of(value), "");
     }
 
-    static <T> Answer<T> refused(Status status, String explanation) {
+    public static <T> Answer<T> refused(Status status, String explanation) {
         return new Answer<>(status, Optional.empty(), explanation);
     }
 
     /** This answer with another value, if it has one. */
-    <U> Answer<U> with(U other) {
+    public <U> Answer<U> with(U other) {
         return new Answer<>(status, value.map(unused -> other), explanation);
     }
 
@@ -46,6 +43,6 @@ public record Answer<T>(Status status, Optional<T> value, String explanation) {
      */
     public T orThrow() {
         return value.orElseThrow(() -> new IllegalStateException(
-                "the market answered " + status.name() + (explanation.isEmpty() ? "" : ": " + explanation)));
+                "expected a value, got " + status.name() + (explanation.isEmpty() ? "" : ": " + explanation)));
     }
 }

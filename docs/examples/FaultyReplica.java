@@ -1,0 +1,31 @@
+import org.kingcobra.bft.*;
+import org.kingcobra.bft.verify.OfflineVerifier;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.live.FaultyReplicas;
+
+/** One replica of four signs false replies. The client gets the right ones, and proof. Needs simulator. */
+public class FaultyReplica {
+    public static void main(String[] arguments) {
+        Mount echo = new Mount(1, "echo", space -> (command, context) -> Reply.done(command.payload()));
+        try (FaultyReplicas replicas = FaultyReplicas.start(4, GroupOptions.DEFAULT, echo)) {
+            Client client = replicas.group().client(Identities.generate());
+            replicas.begin(2, Behaviour.FALSE_REPLIES);
+            System.out.println(client.execute("hello").text()); // prints: hello
+            while (client.faults().stream().noneMatch(ReplicaFault::isProof)) {
+                client.execute("hello again");
+            }
+            ReplicaFault fault = client.faults().stream()
+                    .filter(ReplicaFault::isProof)
+                    .findFirst()
+                    .orElseThrow();
+            System.out.println("replica " + fault.replica() + " is faulty"); // prints: replica 2 is faulty
+
+            // Anybody who knows the group's public keys can check who signed the evidence.
+            OfflineVerifier auditor = new OfflineVerifier(replicas.group().genesis());
+            int signer = auditor.signerOfNonsense(fault.evidence())
+                    .orElseGet(
+                            () -> auditor.reply(fault.evidence()).orElseThrow().replica());
+            System.out.println("signed by replica " + signer); // prints: signed by replica 2
+        }
+    }
+}

@@ -1,0 +1,20 @@
+import org.kingcobra.bft.*;
+import org.kingcobra.mac.*;
+
+/** Paying with coins: a coin exists once, so its holder can spend it once. Needs mac-state. */
+public class Payment {
+    public static void main(String[] arguments) {
+        var mint = Identities.generate();
+        var alice = Identities.generate();
+        var bob = Identities.generate();
+        Mount ledger = Ledger.mount(LedgerConfiguration.usual(mint.id(), 1_000_000)); // the cap on all money
+        try (ReplicaGroup group = Replicas.embedded(4, ledger)) {
+            new MacClient(group.client(mint)).mint(1, 10, alice.id()).join().orThrow(); // ten coins of 1
+            MacClient wallet = new MacClient(group.client(alice));
+            MacCoin coin = wallet.coins().join().get(0);
+            System.out.println(coin.move(bob.id()).join().statuses()); // prints: [DONE]
+            System.out.println(wallet.balance(alice.id()).join()); // prints: 9
+            System.out.println(wallet.balance(bob.id()).join()); // prints: 1
+        }
+    }
+}
