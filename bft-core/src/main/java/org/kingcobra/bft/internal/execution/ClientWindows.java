@@ -94,10 +94,13 @@ final class ClientWindows implements ReplicatedCollection {
             changing(anybody);
         }
         anybody.changesAt(batch, rules.window());
-        List<Loss> past =
-                lost.keySet().stream().filter(loss -> loss.sequence() <= upTo).toList();
-        past.forEach(lost::remove);
-        past.forEach(pages::changed);
+        if (!lost.isEmpty()) {
+            List<Loss> past = lost.keySet().stream()
+                    .filter(loss -> loss.sequence() <= upTo)
+                    .toList();
+            past.forEach(lost::remove);
+            past.forEach(pages::changed);
+        }
         forgetHistories(upTo);
     }
 
@@ -237,7 +240,7 @@ final class ClientWindows implements ReplicatedCollection {
                 .orElse(anybody);
     }
 
-    /** What every operation of a spent envelope came to, as far as that is remembered. */
+    /** The remembered results of a spent envelope. */
     ByteString answerToSpent(Envelope envelope) {
         List<Reply> replies = new EnvelopeExecution(envelope, window(envelope.client()), index -> {
                     throw new IllegalArgumentException("expected a spent envelope");
