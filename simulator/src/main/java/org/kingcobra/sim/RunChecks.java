@@ -1,18 +1,17 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Ending;
@@ -32,10 +31,11 @@ import org.kingcobra.sim.check.Violation;
 final class RunChecks implements Observer {
     private final SimGroup group;
     private final Checks checks;
-    private final Map<Integer, Message> latest = new HashMap<>(); // never iterated
+    private final @Nullable Message[] latest;
 
     RunChecks(SimGroup group) {
         this.group = group;
+        this.latest = new Message[group.seats()];
         Facts facts = new Facts(
                 group.seats(),
                 group.settings(),
@@ -43,7 +43,8 @@ final class RunChecks implements Observer {
                 new GroupSeats(group),
                 group.parties()::signedByReplica,
                 group.parties()::isSaidBy,
-                group.parties()::proves);
+                group.parties()::proves,
+                group.parties().membership());
         TreeSet<Integer> tags = new TreeSet<>();
         group.session().mounts().forEach(mount -> tags.add(mount.tag()));
         this.checks = new Checks(facts, tags, group.session().model(), group.session()::invariants);
@@ -77,7 +78,9 @@ final class RunChecks implements Observer {
 
     /** Not the same to the next peer. */
     private boolean isNews(int from, Message message) {
-        return latest.put(from, message) != message;
+        boolean isNews = latest[from] != message;
+        latest[from] = message;
+        return isNews;
     }
 
     @Override

@@ -11,10 +11,10 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.model.BrokenInvariantError;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.kernel.EventQueue;
@@ -64,7 +64,7 @@ final class SimGroup {
         this.seed = seed;
         this.shape = shape;
         parties = new Parties(seed, shape);
-        network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage::corrupted);
+        network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
         network.watch(log::passed);
         session = shape.workload()
                 .begin(parties.setting(queue::nowMicros, shape.deployment().clockMicros()));

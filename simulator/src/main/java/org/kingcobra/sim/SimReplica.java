@@ -16,14 +16,14 @@ import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.bft.internal.order.Replica;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.model.Digest;
@@ -189,7 +189,7 @@ final class SimReplica {
 
     /** Whether nothing of an envelope is left to be executed; also while it is down. */
     boolean isSpent(ByteString envelope) {
-        return node.isEmpty() || validation.isSpent(envelope, Digest.of(envelope));
+        return node.isEmpty() || validation.isSpent(envelope, group.parties().digest(envelope));
     }
 
     @Override

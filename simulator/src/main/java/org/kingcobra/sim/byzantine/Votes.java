@@ -2,7 +2,7 @@ package org.kingcobra.sim.byzantine;
 
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.order.SignedStopData;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
 import org.kingcobra.bft.internal.order.Vote;
 
 /** The signed statement inside a message. */
@@ -11,6 +11,9 @@ public final class Votes {
 
     public static Optional<Vote> in(Message message) {
         if (message instanceof Message.Propose propose) {
+            return Optional.of(propose.vote());
+        }
+        if (message instanceof Message.ProposeDigests propose) {
             return Optional.of(propose.vote());
         }
         if (message instanceof Message.Cast cast) {
@@ -35,6 +38,9 @@ public final class Votes {
     static Message replaced(Message message, Vote vote) {
         if (message instanceof Message.Propose propose) {
             return new Message.Propose(vote, propose.batch());
+        }
+        if (message instanceof Message.ProposeDigests propose) {
+            return new Message.ProposeDigests(vote, propose.envelopes());
         }
         if (message instanceof Message.Cast) {
             return new Message.Cast(vote);

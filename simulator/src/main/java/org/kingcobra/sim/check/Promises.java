@@ -7,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
@@ -21,7 +23,7 @@ import org.kingcobra.sim.kernel.SeatSet;
  * I15: what an honest replica signs keeps what it has promised before, in whatever run of its incarnation; the argument for safety
  * (docs/PROTOCOL.md, 11) rests on nothing else. A breach is found when it happens, whether or not the run goes wrong over it.
  */
-final class Promises implements MessageCheck {
+final class Promises implements Check {
     /** Said once of a slot; what a STOPDATA or a checkpoint says may change. */
     private static final Set<SignedKind> BINDING = Sets.immutableEnumSet(
             SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT, SignedKind.STOP, SignedKind.SYNC);
@@ -56,6 +58,7 @@ final class Promises implements MessageCheck {
     /** How often each seat has started. */
     private final Map<Integer, Long> runs = new HashMap<>();
 
+    private final Set<Certificate> shown = Sets.newIdentityHashSet(); // never iterated
     private final VoteCounts counts = new VoteCounts();
     /** The highest regency that was asked for. */
     private final Map<Term, Asked> stops = new HashMap<>();
@@ -76,9 +79,21 @@ final class Promises implements MessageCheck {
             long sequence = checkpoint.vote().slot().sequence();
             vouched.merge(seat, new Vouched(sequence, incarnation(seat)), Vouched::orLater);
         }
+        if (message instanceof Message.Decided decided
+                && facts.settings().shortcuts().trustsLinks()) {
+            shows(atMicros, seat, decided.certificate());
+        }
         Votes.in(message)
                 .filter(vote -> vote.replica() == seat && BINDING.contains(vote.kind()))
                 .ifPresent(vote -> signed(atMicros, vote));
+    }
+
+    /** A replica that skips signature checks must still be able to prove each decision. */
+    private void shows(long atMicros, int seat, Certificate decision) {
+        Membership signers = facts.membership().numbered(decision.slot().membership());
+        if (shown.add(decision) && !decision.isValid(signers, SignedKind.ACCEPT)) {
+            violate(atMicros, seat, "it has decided " + decision.slot() + " without Q valid signatures");
+        }
     }
 
     private void signed(long atMicros, Vote vote) {
