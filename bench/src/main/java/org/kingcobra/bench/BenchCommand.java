@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bench.Targets.Floor;
 import org.kingcobra.bench.jmh.Microbenchmarks;
 import org.kingcobra.bench.kill.Kill;
 import org.kingcobra.bench.kill.KillHarness;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.peer.Quietly;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bench.report.JsonReport;
@@ -162,7 +163,7 @@ final class BenchCommand implements Callable<Integer> {
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         try (Stage stage =
                 new Stage(scale, engine, targets ? Targets.ROWS : only, Optional.ofNullable(baseline), progress::at)) {
-            List<Row> rows = stage.run();
+            List<BenchRow> rows = stage.run();
             List<Figure> figures = Targets.of(rows);
             figures.addAll(stage.figures());
             rows.replaceAll(Floor::compared);

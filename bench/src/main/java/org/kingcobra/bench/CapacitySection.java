@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.ReplicaGroup;
@@ -36,7 +36,7 @@ final class CapacitySection {
         this.scale = stage.scale();
     }
 
-    List<Row> run() {
+    List<BenchRow> run() {
         long heapBefore = liveHeapBytes();
         try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
             Purses purses = new Purses(group, scale.coins());
@@ -45,7 +45,7 @@ final class CapacitySection {
             noteDelay(purses);
             noteState(group);
             String title = String.format(Locale.ROOT, "capacity: %,d coins, no warm-up", scale.coins());
-            return List.of(new Row("ours-capacity", title, TransferSection.UNIT, windows, List.of()));
+            return List.of(new BenchRow("ours-capacity", title, TransferSection.UNIT, windows, List.of()));
         }
     }
 

@@ -4,11 +4,11 @@ import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup;
 
@@ -53,11 +53,11 @@ final class CirculationSection {
         }
     }
 
-    List<Row> run(Stage stage) {
+    List<BenchRow> run(Stage stage) {
         return Stream.of(Way.values()).flatMap(way -> measure(way, stage)).toList();
     }
 
-    private static Stream<Row> measure(Way way, Stage stage) {
+    private static Stream<BenchRow> measure(Way way, Stage stage) {
         String name = "ours-circulation-" + way.name().toLowerCase(Locale.ROOT);
         if (!stage.wants(name)) {
             return Stream.empty();

@@ -8,23 +8,27 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
 
 /** Ordered operations that do nothing, through our own client and signed, beside the bare artifact. */
 final class EchoSection {
@@ -37,8 +41,8 @@ final class EchoSection {
         this.load = load;
     }
 
-    List<Row> run(Stage stage) {
-        List<Row> rows = new ArrayList<>();
+    List<BenchRow> run(Stage stage) {
+        List<BenchRow> rows = new ArrayList<>();
         int clients = load == EchoLoad.CLOSED ? Stage.BUNDLED_CLIENTS : EchoLoad.CLIENTS;
         try (ReplicaGroup group = stage.group(load.clientOptions(), EchoService.mount())) {
             List<Client> ours = Stream.generate(() -> group.client(Identities.generate()))
@@ -52,13 +56,13 @@ final class EchoSection {
     }
 
     /** Notes the CPU time of a process whose group has the default options, one client and nothing to do. */
-    static List<Row> idle(Stage stage) {
+    static List<BenchRow> idle(Stage stage) {
         GroupOptions options = stage.options(ClientOptions.DEFAULT).withSettings(EngineSettings.DEFAULT);
         try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, EchoService.mount())) {
             expectEcho(
                     group.client(Identities.generate()).execute(EchoService.TAG, ByteString.EMPTY), ByteString.EMPTY);
             Pace pace = stage.scale().pace();
-            for (Row row : stage.contest(
+            for (BenchRow row : stage.contest(
                     new Pace(3, pace.windowMillis(), pace.windowMillis()),
                     new Entrant("ours-idle", "idle", "windows", EchoSection::sleep))) {
                 Figure used = Figure.of(
@@ -76,7 +80,7 @@ final class EchoSection {
         return new Window(1, nanos, new Histogram(Window.LATENCY_DIGITS), Window.NOT_MEASURED);
     }
 
-    private static List<Row> closed(Stage stage, List<Client> ours, int bytes) {
+    private static List<BenchRow> closed(Stage stage, List<Client> ours, int bytes) {
         ByteString payload = ByteString.copyFrom(new byte[bytes]);
         ClosedLoop.Call ask = client -> expectEcho(ours.get(client).execute(EchoService.TAG, payload), payload);
 
@@ -100,7 +104,7 @@ final class EchoSection {
                 .toList();
     }
 
-    private List<Row> pipelined(Stage stage, List<Client> ours, int bytes) {
+    private List<BenchRow> pipelined(Stage stage, List<Client> ours, int bytes) {
         String name = load.operations + "-" + bytes;
         String title = "pipelined, " + load.operations
                 + (load.operations == 1 ? " operation a request, " : " operations a request, ") + size(bytes);
@@ -149,5 +153,19 @@ final class EchoSection {
 
     private static String size(int bytes) {
         return bytes == 0 ? "0 B" : bytes / 1_024 + " KiB";
+    }
+
+    /** Answers what it is asked, and keeps nothing. */
+    static final class EchoService implements Service {
+        static final int TAG = 1;
+
+        static Mount mount() {
+            return new Mount(TAG, "echo", space -> new EchoService());
+        }
+
+        @Override
+        public Reply apply(Ordered command, Context context) {
+            return Reply.done(command.payload());
+        }
     }
 }

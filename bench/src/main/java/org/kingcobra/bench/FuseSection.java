@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.jmh.FusionRounds;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.measure.Window;
 
 /** Fusions by one thread, in its own processor time, against the gates of FUSION 10. */
@@ -20,11 +20,11 @@ final class FuseSection {
     private static final List<Gate> GATES =
             List.of(new Gate(10, 2, 10_000_000), new Gate(100, 24, 300_000), new Gate(1_000, 249, 25_000));
 
-    List<Row> run(Stage stage) {
+    List<BenchRow> run(Stage stage) {
         return GATES.stream().flatMap(gate -> measure(gate, stage)).toList();
     }
 
-    private static Stream<Row> measure(Gate gate, Stage stage) {
+    private static Stream<BenchRow> measure(Gate gate, Stage stage) {
         Contest.Entrant entrant = new Contest.Entrant(
                 "fuse-" + gate.sensors(),
                 "fusions, N " + gate.sensors() + " tau " + gate.tau(),

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.measure.BenchRow;
 
 /** The parts of the table, in the order in which they are measured: latency comes after the loads that get its code compiled. */
 enum Section {
@@ -33,7 +33,7 @@ enum Section {
                 .findAny();
     }
 
-    List<Row> run(Stage stage) {
+    List<BenchRow> run(Stage stage) {
         return switch (this) {
             case TRANSFERS -> TransferSection.inMemory(stage);
             case DURABLE -> TransferSection.durable(stage);

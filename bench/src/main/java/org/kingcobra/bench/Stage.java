@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest;
 import org.kingcobra.bench.measure.Pace;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.peer.BareGroup;
 import org.kingcobra.bench.peer.Baseline;
 import org.kingcobra.bench.peer.BundledClients;
@@ -54,8 +54,8 @@ final class Stage implements AutoCloseable {
     }
 
     /** Measures the parts and rows that were asked for. */
-    List<Row> run() {
-        List<Row> rows = new ArrayList<>();
+    List<BenchRow> run() {
+        List<BenchRow> rows = new ArrayList<>();
         for (Section section : Section.values()) {
             if (only.isEmpty()
                     ? section != Section.CAPACITY
@@ -78,11 +78,11 @@ final class Stage implements AutoCloseable {
     }
 
     /** Ours comes last. The baseline joins where it has the same row. */
-    List<Row> contest(Contest.Entrant... entrants) {
+    List<BenchRow> contest(Contest.Entrant... entrants) {
         return contest(scale.pace(), entrants);
     }
 
-    List<Row> contest(Pace pace, Contest.Entrant... entrants) {
+    List<BenchRow> contest(Pace pace, Contest.Entrant... entrants) {
         List<Contest.Entrant> all = new ArrayList<>(List.of(entrants));
         Contest.Entrant ours = all.get(all.size() - 1);
         String row = "baseline-" + ours.name().replace("ours-", "");

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import org.kingcobra.bench.measure.Row;
+import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -40,9 +43,9 @@ final class Targets {
 
     private Targets() {}
 
-    static List<Figure> of(List<Row> rows) {
+    static List<Figure> of(List<BenchRow> rows) {
         List<Figure> figures = new ArrayList<>();
-        for (Row row : rows) {
+        for (BenchRow row : rows) {
             figures.addAll(
                     switch (row.name()) {
                         case "ours-1-0", "ours-transfers-4000" -> timesBaseline(row, 5);
@@ -66,7 +69,7 @@ final class Targets {
         return figures;
     }
 
-    private static List<Figure> timesBaseline(Row row, double least) {
+    private static List<Figure> timesBaseline(BenchRow row, double least) {
         return row.ratios().stream()
                 .filter(ratio -> ratio.peer().startsWith("baseline-"))
                 .map(ratio -> Figure.of(
@@ -77,11 +80,11 @@ final class Targets {
                 .toList();
     }
 
-    private static Figure rate(Row row) {
+    private static Figure rate(BenchRow row) {
         return Figure.of(row.name(), row.perSecond().median(), "a second");
     }
 
-    private static Figure cpu(Row row) {
+    private static Figure cpu(BenchRow row) {
         return Figure.of(row.name() + ", CPU time", row.cpuMicros().orElseThrow(), "us");
     }
 
@@ -96,7 +99,7 @@ final class Targets {
     }
 
     /** Each operation is signed once and verified by every replica. No group is faster than that alone allows. */
-    private static List<Figure> signatureCeiling(Row row) {
+    private static List<Figure> signatureCeiling(BenchRow row) {
         Identity signer = Identities.generate();
         Digest[] digests = new Digest[SIGNATURES];
         Arrays.setAll(digests, i -> Digest.hasher().add(i).digest());
@@ -127,5 +130,36 @@ final class Targets {
             least = Math.min(least, System.nanoTime() - start);
         }
         return least / 1e3 / calls;
+    }
+
+    /** What the design notes' own sample did over a message broker, neither replicated nor persistent (MISSION 3.10): never to be undercut. */
+    static final class Floor {
+        static final String NAME = "floor";
+
+        private static final long MESSAGES = 10_001;
+        private static final long MILLIS = 9_930;
+
+        private Floor() {}
+
+        static BenchRow row() {
+            Window window = new Window(
+                    MESSAGES,
+                    TimeUnit.MILLISECONDS.toNanos(MILLIS),
+                    new Histogram(Window.LATENCY_DIGITS),
+                    Window.NOT_MEASURED);
+            return new BenchRow(
+                    NAME,
+                    "the design notes' sample on a broker, not replicated",
+                    "messages",
+                    List.of(window),
+                    List.of());
+        }
+
+        /** Our rows of ordered work, compared to it; all others as they are. */
+        static BenchRow compared(BenchRow row) {
+            return row.name().startsWith("ours-")
+                    ? row.against(NAME, row().perSecond().median())
+                    : row;
+        }
     }
 }

@@ -3,10 +3,10 @@ package org.kingcobra.bench;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
@@ -26,8 +26,8 @@ final class TransferSection {
 
     private TransferSection() {}
 
-    static List<Row> inMemory(Stage stage) {
-        List<Row> rows = new ArrayList<>();
+    static List<BenchRow> inMemory(Stage stage) {
+        List<BenchRow> rows = new ArrayList<>();
         try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
             Purses purses = new Purses(group, COINS);
             for (Pipeline.Shape shape : SHAPES) {
@@ -48,9 +48,9 @@ final class TransferSection {
     }
 
     /** No rows on the artifact's engine, which writes no files. */
-    static List<Row> durable(Stage stage) {
+    static List<BenchRow> durable(Stage stage) {
         GroupOptions options = stage.options(EchoLoad.PIPELINED.clientOptions());
-        List<Row> rows = new ArrayList<>();
+        List<BenchRow> rows = new ArrayList<>();
         if (options.engine().equals(Optional.of("bftsmart"))) {
             return rows;
         }

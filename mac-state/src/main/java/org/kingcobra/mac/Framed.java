@@ -32,4 +32,11 @@ record Framed(int field, ByteString body) {
             throw new InvalidProtocolBufferException(e);
         }
     }
+
+    /** A command that is none, in words of our own: replies are state, and the texts of a library change with its version. */
+    static final class MalformedCommandException extends InvalidProtocolBufferException {
+        MalformedCommandException(String expected) {
+            super("expected " + expected);
+        }
+    }
 }

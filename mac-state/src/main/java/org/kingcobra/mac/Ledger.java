@@ -13,6 +13,8 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.Framed.MalformedCommandException;
+import org.kingcobra.mac.Reaper.Retiring;
 import org.kingcobra.mac.SpendColumns.Shape;
 import org.kingcobra.mac.wire.EscrowName;
 import org.kingcobra.mac.wire.LedgerCommand;

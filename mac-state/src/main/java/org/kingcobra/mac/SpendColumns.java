@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Framed.MalformedCommandException;
 import org.kingcobra.mac.wire.Hold;
 import org.kingcobra.mac.wire.Retire;
 import org.kingcobra.mac.wire.Transfer;

@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
-import org.kingcobra.bft.internal.log.LogSettings;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;

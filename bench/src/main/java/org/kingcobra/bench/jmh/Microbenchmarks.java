@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pace;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.measure.Window;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.IterationResult;
@@ -34,7 +34,7 @@ public final class Microbenchmarks {
     private Microbenchmarks() {}
 
     /** Those whose class has this text in its name. */
-    public static List<Row> run(String included, Pace pace) {
+    public static List<BenchRow> run(String included, Pace pace) {
         System.setProperty(NO_LOCK_FILE, "true");
         Options options = new OptionsBuilder()
                 .include(Microbenchmarks.class.getPackageName() + "\\..*" + included)
@@ -55,11 +55,11 @@ public final class Microbenchmarks {
         }
     }
 
-    private static Row row(RunResult result) {
+    private static BenchRow row(RunResult result) {
         List<Window> windows = result.getAggregatedResult().getIterationResults().stream()
                 .map(Microbenchmarks::window)
                 .toList();
-        return new Row(name(result), "JMH, one thread, no group", "operations", windows, List.of());
+        return new BenchRow(name(result), "JMH, one thread, no group", "operations", windows, List.of());
     }
 
     private static Window window(IterationResult iteration) {

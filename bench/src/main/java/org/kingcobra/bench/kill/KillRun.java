@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.kingcobra.bench.kill.Kill.Findings;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
@@ -136,5 +137,25 @@ final class KillRun {
             Thread.sleep(LOOK_MILLIS);
         }
         return true;
+    }
+
+    /** The longest time in which nothing was completed. */
+    static final class GapMeter {
+        private long lastNanos;
+        private long longestNanos;
+        private boolean started;
+
+        /** Something was completed now, or the observation begins or ends. Time does not go back. */
+        synchronized void tick(long nowNanos) {
+            if (started) {
+                longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
+            }
+            started = true;
+            lastNanos = nowNanos;
+        }
+
+        synchronized long longestNanos() {
+            return longestNanos;
+        }
     }
 }

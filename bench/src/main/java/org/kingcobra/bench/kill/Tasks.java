@@ -2,6 +2,7 @@ package org.kingcobra.bench.kill;
 
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.kingcobra.bench.kill.Kill.Findings;
 
 /** The clients' own book: which tasks were given out, and which of them the group said it has done. */
 final class Tasks {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 
 /**
  * Entrants under one kind of load. They take turns window by window, in a turning order, so that whatever else the machine does
@@ -19,7 +20,7 @@ public final class Contest {
         this.entrants = List.copyOf(entrants);
     }
 
-    public List<Row> run(Pace pace, Consumer<String> progress) {
+    public List<BenchRow> run(Pace pace, Consumer<String> progress) {
         List<List<Window>> windows = new ArrayList<>();
         for (Entrant entrant : entrants) {
             progress.accept("warming up " + entrant.name());
@@ -48,15 +49,15 @@ public final class Contest {
         }
     }
 
-    private Row row(int who, List<List<Window>> windows) {
+    private BenchRow row(int who, List<List<Window>> windows) {
         Entrant entrant = entrants.get(who);
         int last = entrants.size() - 1;
-        List<Ratio> ratios = who < last
+        List<PeerRatio> ratios = who < last
                 ? List.of()
                 : IntStream.range(0, last)
-                        .mapToObj(peer -> new Ratio(
+                        .mapToObj(peer -> new PeerRatio(
                                 entrants.get(peer).name(), Spread.ofRatios(windows.get(last), windows.get(peer))))
                         .toList();
-        return new Row(entrant.name(), entrant.title(), entrant.unit(), windows.get(who), ratios);
+        return new BenchRow(entrant.name(), entrant.title(), entrant.unit(), windows.get(who), ratios);
     }
 }

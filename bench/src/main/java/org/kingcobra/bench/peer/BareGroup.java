@@ -2,9 +2,11 @@ package org.kingcobra.bench.peer;
 
 import bftsmart.reconfiguration.util.HostsConfig;
 import bftsmart.reconfiguration.views.MemoryBasedViewStorage;
+import bftsmart.tom.MessageContext;
 import bftsmart.tom.ServiceReplica;
 import bftsmart.tom.core.TOMLayer;
 import bftsmart.tom.core.messages.TOMMessage;
+import bftsmart.tom.server.defaultservices.DefaultReplier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -158,6 +160,30 @@ public final class BareGroup implements AutoCloseable {
             socket.getOutputStream().write(STRANGER); // wakes its listener, which then sees that it is to end
         } catch (IOException e) {
             return; // it had ended before
+        }
+    }
+
+    /** Hands replies to injected requests to whoever injected them, and sends all others as the artifact would. */
+    static final class TappedReplier extends DefaultReplier {
+        /** Told of a request that one replica has executed, its reply attached. */
+        @FunctionalInterface
+        interface Listener {
+            void replied(TOMMessage request);
+        }
+
+        private volatile Listener listener = request -> {};
+
+        void tell(Listener whom) {
+            listener = whom;
+        }
+
+        @Override
+        public void manageReply(TOMMessage request, MessageContext context) {
+            if (request.getSender() < BareGroup.FIRST_BUNDLED_CLIENT) {
+                listener.replied(request);
+            } else {
+                super.manageReply(request, context);
+            }
         }
     }
 }

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.util.Map;
 import java.util.OptionalDouble;
-import org.kingcobra.bench.measure.Ratio;
-import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Window;
 
@@ -34,7 +34,7 @@ public final class JsonReport {
             json.writeNumberField("warmupMillis", report.pace().warmupMillis());
             json.writeEndObject();
             json.writeArrayFieldStart("rows");
-            for (Row row : report.rows()) {
+            for (BenchRow row : report.rows()) {
                 row(json, row);
             }
             json.writeEndArray();
@@ -75,7 +75,7 @@ public final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void row(JsonGenerator json, Row row) throws IOException {
+    private static void row(JsonGenerator json, BenchRow row) throws IOException {
         json.writeStartObject();
         json.writeStringField("name", row.name());
         json.writeStringField("title", row.title());
@@ -101,7 +101,7 @@ public final class JsonReport {
             json.writeNumberField("bytesPerOperation", row.bytesPerOperation());
         }
         json.writeArrayFieldStart("ratios");
-        for (Ratio ratio : row.ratios()) {
+        for (PeerRatio ratio : row.ratios()) {
             json.writeStartObject();
             json.writeStringField("peer", ratio.peer());
             json.writeFieldName("times");

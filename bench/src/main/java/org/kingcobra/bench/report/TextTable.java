@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
-import org.kingcobra.bench.measure.Ratio;
-import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
 
 /** The report for people: a heading for each kind of load, and a line for each who took part in it. */
@@ -31,7 +31,7 @@ public final class TextTable {
                 "B each",
                 "times its peer [min .. max]");
         String title = "";
-        for (Row row : report.rows()) {
+        for (BenchRow row : report.rows()) {
             if (!row.title().equals(title)) {
                 title = row.title();
                 text.append(title).append('\n');
@@ -75,7 +75,7 @@ public final class TextTable {
                 "");
     }
 
-    private static void row(StringBuilder text, Row row) {
+    private static void row(StringBuilder text, BenchRow row) {
         Spread rate = row.perSecond();
         line(
                 text,
@@ -90,7 +90,7 @@ public final class TextTable {
                 row.ratios().stream().map(TextTable::ratio).collect(Collectors.joining(", ")));
     }
 
-    private static String ratio(Ratio ratio) {
+    private static String ratio(PeerRatio ratio) {
         Spread times = ratio.times();
         return times(times.median()) + " " + ratio.peer() + " [" + times(times.min()) + " .. " + times(times.max())
                 + "]";
@@ -108,7 +108,7 @@ public final class TextTable {
         return value.isPresent() ? format("%.3f", value.getAsDouble()) : NONE;
     }
 
-    private static String bytes(Row row) {
+    private static String bytes(BenchRow row) {
         return row.isAllocationMeasured() ? format("%.1f", row.bytesPerOperation()) : NONE;
     }
 

@@ -5,19 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Pace;
-import org.kingcobra.bench.measure.Row;
 
 class MicrobenchmarksTest {
     private static final Pace SHORT = new Pace(1, 10, 10);
 
     @Test
     void everySizeOfRoundIsARowThatTellsItsAllocation() {
-        List<Row> rows = Microbenchmarks.run("FuseBenchmark", SHORT);
+        List<BenchRow> rows = Microbenchmarks.run("FuseBenchmark", SHORT);
         assertEquals(
                 List.of("jmh-fuse-10-2", "jmh-fuse-100-24", "jmh-fuse-1000-249"),
-                rows.stream().map(Row::name).toList());
-        assertTrue(rows.stream().allMatch(Row::isAllocationMeasured));
+                rows.stream().map(BenchRow::name).toList());
+        assertTrue(rows.stream().allMatch(BenchRow::isAllocationMeasured));
     }
 
     /** Every transfer of it must have been executed: the ledger's answer is checked inside. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.kill.KillRun.GapMeter;
 
 class KillPlanTest {
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.kill.Kill.Findings;
 
 class TasksTest {
     private final Tasks tasks = new Tasks();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Contest.Entrant;
 
 class ContestTest {
@@ -28,18 +29,19 @@ class ContestTest {
 
     @Test
     void theWarmUpIsNotCounted() {
-        List<Row> rows = new Contest(List.of(entrant("a", 1))).run(new Pace(2, 1, 1), text -> {});
+        List<BenchRow> rows = new Contest(List.of(entrant("a", 1))).run(new Pace(2, 1, 1), text -> {});
         assertEquals(3, turns.size());
         assertEquals(2, rows.get(0).windows().size());
     }
 
     @Test
     void theLastEntrantIsComparedToEachOfTheOthers() {
-        List<Row> rows = new Contest(List.of(entrant("a", 2), entrant("b", 4), entrant("c", 8))).run(PACE, text -> {});
+        List<BenchRow> rows =
+                new Contest(List.of(entrant("a", 2), entrant("b", 4), entrant("c", 8))).run(PACE, text -> {});
         assertEquals(List.of(), rows.get(0).ratios());
         assertEquals(List.of(), rows.get(1).ratios());
         assertEquals(
-                List.of(new Ratio("a", new Spread(4, 4, 4)), new Ratio("b", new Spread(2, 2, 2))),
+                List.of(new PeerRatio("a", new Spread(4, 4, 4)), new PeerRatio("b", new Spread(2, 2, 2))),
                 rows.get(2).ratios());
     }
 

@@ -2,9 +2,9 @@ package org.kingcobra.bench.report;
 
 import com.google.common.collect.ImmutableMap;
 import java.util.List;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Pace;
-import org.kingcobra.bench.measure.Ratio;
-import org.kingcobra.bench.measure.Row;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Windows;
 
@@ -17,25 +17,25 @@ final class Reports {
     static Report sample() {
         Machine machine =
                 new Machine("Abacus", 2, 24_000, 6_000, "Linux 6.1 amd64", "Some VM 17.0.1+1", "Some Provider", 0.25);
-        Row peer = new Row(
+        BenchRow peer = new BenchRow(
                 "bundled-closed-1-0",
                 TITLE,
                 "operations",
                 List.of(Windows.of(1_000, 1), Windows.of(3_000, 1)),
                 List.of());
-        Row ours = new Row(
+        BenchRow ours = new BenchRow(
                         "ours-closed-1-0",
                         TITLE,
                         "operations",
                         List.of(Windows.of(4_000, 2).withCpu(6_000_000), Windows.of(6_000, 2)),
-                        List.of(new Ratio("bundled-closed-1-0", new Spread(3, 2, 4))))
+                        List.of(new PeerRatio("bundled-closed-1-0", new Spread(3, 2, 4))))
                 .with(ImmutableMap.of("clients", 1));
-        Row fuse = new Row(
+        BenchRow fuse = new BenchRow(
                 "fuse-10",
                 "fusions, N 10 tau 2",
                 "fusions",
                 List.of(Windows.allocating(20_000_000, 0), Windows.allocating(20_000_000, 20_000_000)),
-                List.of(new Ratio("gate", new Spread(2, 2, 2))));
+                List.of(new PeerRatio("gate", new Spread(2, 2, 2))));
         return new Report(
                 machine,
                 "bftsmart",

@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.StateSpace.WholeState;
 
 /** States in pieces: all of it, of about one size, and mostly the same after a change. */
 class ContentChunkerProperties {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.kingcobra.bft.internal.log.ReplicaFolder.GrowingFile;
 
 /**
  * A replica's files in a folder of its own, which is locked while this is open. {@link #append} and {@link #delete} only queue;

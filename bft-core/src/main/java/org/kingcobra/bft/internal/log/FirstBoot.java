@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.log;
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Recovered.Damage;
+import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 
 /**
  * Tells a replica's first start from one after it lost its memory (rule 10): whoever sets a replica up writes a token,

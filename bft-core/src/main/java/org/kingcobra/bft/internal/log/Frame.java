@@ -71,4 +71,48 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
         Frame expected = of(kind.get(), position, previous, bytes.substring(start, start + length));
         return expected.checksum == checksum ? Optional.of(expected) : Optional.empty();
     }
+
+    /** The end of a sequence of frames, to which the next one is tied. */
+    record Chain(long position, int checksum) {
+        static final Chain START = new Chain(0, 0);
+
+        Frame next(FrameKind kind, ByteString payload) {
+            return Frame.of(kind, position + 1, checksum, payload);
+        }
+
+        static Chain endingIn(Frame frame) {
+            return new Chain(frame.position(), frame.checksum());
+        }
+
+        boolean fits(Frame frame) {
+            return frame.position() == position + 1 && frame.previous() == checksum;
+        }
+    }
+
+    /** What a frame holds; the codes are part of the format. */
+    enum FrameKind {
+        /** Opens a segment, with the records of segments before that must survive those. */
+        SEGMENT(1),
+        RECORD(2),
+        /** So far the log was synced. */
+        MARK(3),
+        /** Opens a snapshot. */
+        SNAPSHOT(4),
+        /** A page of a state, or the digests of pages. */
+        PIECE(5);
+
+        private final byte code;
+
+        FrameKind(int code) {
+            this.code = (byte) code;
+        }
+
+        byte code() {
+            return code;
+        }
+
+        static Optional<FrameKind> of(byte code) {
+            return code >= 1 && code <= values().length ? Optional.of(values()[code - 1]) : Optional.empty();
+        }
+    }
 }

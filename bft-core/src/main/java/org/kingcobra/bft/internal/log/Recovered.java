@@ -1,10 +1,13 @@
 package org.kingcobra.bft.internal.log;
 
 import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 
 /**
@@ -48,5 +51,39 @@ public record Recovered(
 
     public Recovered {
         records = ImmutableList.copyOf(records);
+    }
+
+    /**
+     * The checkpoint for which a log was cut: of the votes up to there some may be missing, of those behind it none. So a replica goes
+     * on from the state of that checkpoint or of a later one, and from no other.
+     *
+     * @param state the digest that a quorum has signed
+     */
+    public record Cut(long sequence, Digest state) {
+        /** The log was never cut: the genesis will do. */
+        public static final Cut NONE = new Cut(0, Digest.ZERO);
+
+        static Cut at(Certificate checkpoint) {
+            return new Cut(checkpoint.sequence(), checkpoint.digest());
+        }
+
+        /** Whether no vote behind a checkpoint's state is missing. */
+        public boolean isCoveredBy(Certificate checkpoint) {
+            return checkpoint.sequence() > sequence || at(checkpoint).equals(this);
+        }
+    }
+
+    /**
+     * Whose votes a log holds.
+     *
+     * @param nonce of the life; {@link FirstBoot#FIRST_LIFE empty} for a replica's first
+     * @param isDurable whether all votes that were sent are among the records: they waited for the disk, or the replica was stopped in good order
+     */
+    public record LoggedIncarnation(ByteString nonce, boolean isDurable) {
+        static final LoggedIncarnation NONE = new LoggedIncarnation(ByteString.EMPTY, false);
+
+        static LoggedIncarnation of(ByteString nonce, Durability durability) {
+            return new LoggedIncarnation(nonce, durability == Durability.DURABLE);
+        }
     }
 }

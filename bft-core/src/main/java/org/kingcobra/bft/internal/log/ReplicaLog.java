@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.log;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
@@ -9,6 +10,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
+import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;
 
@@ -282,6 +285,24 @@ public final class ReplicaLog {
         while (!deletions.isEmpty() && deletions.peek().afterWrites() <= synced) {
             storage.delete(deletions.poll().file());
             writes++;
+        }
+    }
+
+    /**
+     * Whose log it is and how it is cut into files.
+     *
+     * @param owner tells this replica's files from those of others, such as the group's id and the seat
+     * @param salt drawn at random at every start and known to nobody else: a client that knew it could send bytes that pass for
+     *     frames of the log
+     * @param segmentBytes a file is ended when it has grown to this
+     */
+    public record LogSettings(ByteString owner, long salt, int segmentBytes) {
+        public static final int SEGMENT_BYTES = 64 << 20;
+
+        public LogSettings {
+            checkArgument(!owner.isEmpty(), "expected an owner");
+            checkArgument(segmentBytes >= 1, "expected segments of at least 1 byte, got %s", segmentBytes);
+            checkArgument(salt != Frame.OPENING, "expected a salt that is not the opening of files");
         }
     }
 }

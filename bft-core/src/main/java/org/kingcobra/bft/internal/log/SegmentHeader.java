@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.log.Recovered.Cut;
+import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.wire.CutProto;
 import org.kingcobra.bft.internal.wire.SegmentProto;
 import org.kingcobra.bft.model.Digest;

@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.internal.log.Frame.Chain;
+import org.kingcobra.bft.internal.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.wire.SnapshotProto;

@@ -15,7 +15,7 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
-import org.kingcobra.bft.internal.log.LogSettings;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;

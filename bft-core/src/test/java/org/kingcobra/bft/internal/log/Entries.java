@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.log;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;

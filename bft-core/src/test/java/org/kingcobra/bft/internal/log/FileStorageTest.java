@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Recovered.Damage;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.order.LogRecord;
 

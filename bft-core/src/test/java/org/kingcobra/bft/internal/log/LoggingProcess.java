@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.LogRecord;
 import org.kingcobra.bft.internal.order.SignedKind;

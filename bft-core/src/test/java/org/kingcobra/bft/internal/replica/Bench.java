@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.FirstBoot;
-import org.kingcobra.bft.internal.log.LogSettings;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.TestStorage;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;

@@ -15,25 +15,25 @@ import org.HdrHistogram.Histogram;
  * @param unit what is counted, in the plural
  * @param parameters of the load, by name, where it has some of its own
  */
-public record Row(
+public record BenchRow(
         String name,
         String title,
         String unit,
         List<Window> windows,
-        List<Ratio> ratios,
+        List<PeerRatio> ratios,
         ImmutableMap<String, Integer> parameters) {
-    public Row {
+    public BenchRow {
         windows = List.copyOf(windows);
         ratios = List.copyOf(ratios);
     }
 
     /** Where name and title say it all. */
-    public Row(String name, String title, String unit, List<Window> windows, List<Ratio> ratios) {
+    public BenchRow(String name, String title, String unit, List<Window> windows, List<PeerRatio> ratios) {
         this(name, title, unit, windows, ratios, ImmutableMap.of());
     }
 
-    public Row with(ImmutableMap<String, Integer> newParameters) {
-        return new Row(name, title, unit, windows, ratios, newParameters);
+    public BenchRow with(ImmutableMap<String, Integer> newParameters) {
+        return new BenchRow(name, title, unit, windows, ratios, newParameters);
     }
 
     public Spread perSecond() {
@@ -72,9 +72,12 @@ public record Row(
     }
 
     /** With one more ratio: to a number that was not measured here. */
-    public Row against(String peer, double perSecond) {
-        List<Ratio> more = new ArrayList<>(ratios);
-        more.add(new Ratio(peer, perSecond().over(perSecond)));
-        return new Row(name, title, unit, windows, more, parameters);
+    public BenchRow against(String peer, double perSecond) {
+        List<PeerRatio> more = new ArrayList<>(ratios);
+        more.add(new PeerRatio(peer, perSecond().over(perSecond)));
+        return new BenchRow(name, title, unit, windows, more, parameters);
     }
+
+    /** How many times the peer's rate a row's rate is. */
+    public record PeerRatio(String peer, Spread times) {}
 }
