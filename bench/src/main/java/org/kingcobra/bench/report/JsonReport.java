@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.util.Map;
 import java.util.OptionalDouble;
-import org.kingcobra.bench.measure.Ratio;
-import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Window;
 
@@ -34,8 +34,13 @@ public final class JsonReport {
             json.writeNumberField("warmupMillis", report.pace().warmupMillis());
             json.writeEndObject();
             json.writeArrayFieldStart("rows");
-            for (Row row : report.rows()) {
+            for (BenchRow row : report.rows()) {
                 row(json, row);
+            }
+            json.writeEndArray();
+            json.writeArrayFieldStart("figures");
+            for (Figure figure : report.figures()) {
+                figure(json, figure);
             }
             json.writeEndArray();
             json.writeEndObject();
@@ -43,6 +48,18 @@ public final class JsonReport {
             throw new AssertionError("a string writer does no input or output", e);
         }
         return text.toString();
+    }
+
+    private static void figure(JsonGenerator json, Figure figure) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("name", figure.name());
+        json.writeNumberField("value", figure.value());
+        json.writeStringField("unit", figure.unit());
+        if (figure.target().isPresent()) {
+            optional(json, figure.isUpperBound() ? "atMost" : "atLeast", figure.target());
+            json.writeBooleanField("met", figure.isMet());
+        }
+        json.writeEndObject();
     }
 
     private static void machine(JsonGenerator json, Machine machine) throws IOException {
@@ -58,7 +75,7 @@ public final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void row(JsonGenerator json, Row row) throws IOException {
+    private static void row(JsonGenerator json, BenchRow row) throws IOException {
         json.writeStartObject();
         json.writeStringField("name", row.name());
         json.writeStringField("title", row.title());
@@ -84,7 +101,7 @@ public final class JsonReport {
             json.writeNumberField("bytesPerOperation", row.bytesPerOperation());
         }
         json.writeArrayFieldStart("ratios");
-        for (Ratio ratio : row.ratios()) {
+        for (PeerRatio ratio : row.ratios()) {
             json.writeStartObject();
             json.writeStringField("peer", ratio.peer());
             json.writeFieldName("times");
