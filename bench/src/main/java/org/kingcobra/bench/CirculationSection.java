@@ -12,7 +12,7 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaGroup;
 
-/** Many coins among many people, every move signed by whoever holds the coin; nobody else takes part. */
+/** Many coins among many people, every move signed by the coin's holder; nobody else takes part. */
 final class CirculationSection {
     private static final int PEOPLE = 256;
 

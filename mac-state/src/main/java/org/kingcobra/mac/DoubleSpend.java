@@ -17,8 +17,8 @@ import org.kingcobra.mac.wire.DoubleSpendMessage;
  * before its deadline is what the ledger says by making the evidence: afterwards it makes none.
  *
  * @param owned the hop that had made the payer the holder
- * @param spent the hop by which the coin left her
- * @param payer her participant record
+ * @param spent the hop by which the coin left them
+ * @param payer their participant record
  * @param receiver that of the participant who got the coin
  * @param roots when the evidence was made
  */

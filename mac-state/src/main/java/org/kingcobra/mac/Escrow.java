@@ -10,7 +10,7 @@ import org.kingcobra.mac.wire.EscrowState;
  * Coins that their holder cannot dispose of until they go to the payee or come back.
  *
  * @param payer participant number
- * @param payee the payer herself if the coins are set aside for payment slips
+ * @param payee the payer if the coins are set aside for payment slips
  * @param coins serial numbers
  * @param deposit of further coins that the payer cannot dispose of meanwhile, and that always come back
  */

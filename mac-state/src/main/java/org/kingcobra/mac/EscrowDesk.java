@@ -83,7 +83,7 @@ final class EscrowDesk {
                 state.periodEndsMicros(), isForSlips(escrow) ? Math.min(longest, SLIP_MICROS_MAX) : longest);
     }
 
-    /** A service's call: the coins at whatever hop they are. */
+    /** A service's call: the coins at their newest hops. */
     LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
         ImmutableLongArray serials = ImmutableLongArray.copyOf(coins.stream().mapToLong(CoinId::serial));
         return hold(

@@ -41,7 +41,7 @@ public record EscrowId(int issuer, ByteString name) implements Comparable<Escrow
                 name.size());
     }
 
-    /** Of the escrow that a client opens by a command of her own: nobody else can ever use it. */
+    /** Of the escrow that a client opens by a command of their own: nobody else can ever use it. */
     static EscrowId of(OperationId operation) {
         ByteBuffer number = ByteBuffer.allocate(Long.BYTES).putLong(operation.number());
         return new EscrowId(Ledger.TAG, operation.client().key().concat(ByteString.copyFrom(number.flip())));

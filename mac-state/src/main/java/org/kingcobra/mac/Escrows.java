@@ -58,7 +58,7 @@ final class Escrows {
     }
 
     /**
-     * Locks free coins of the payer's, lowest serial number first, until they are worth an amount. Returns fewer, perhaps none, if she has
+     * Locks free coins of the payer's, lowest serial number first, until they are worth an amount. Returns fewer, perhaps none, if they have
      * less or needs more coins than one escrow may hold.
      */
     ImmutableLongArray lockDeposit(Escrow escrow, long amount) {

@@ -21,7 +21,7 @@ import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Mint;
 
 /**
- * The replicated ledger: which coins exist, who holds each, and how each came to her. Every command is one step: there is no state
+ * The replicated ledger: which coins exist, who holds each, and how each came to them. Every command is one step: there is no state
  * in which a coin is nowhere or in two places. The public methods are for services mounted above, within one of their commands;
  * what they change is undone with it.
  */
@@ -33,11 +33,11 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** To read one coin of a command and look it up, which lies anywhere in memory, beside what is changed. */
     private static final int COIN_STEPS = 2;
-    /** To find a receiver by her key, and to give her a number. */
+    /** To find a receiver by their key, and to give them a number. */
     private static final int RECEIVER_STEPS = 192;
 
     private final LedgerState state;
-    private final StateRootProofs openings;
+    private final StateRootProofs rootProofs;
     private final SpendColumns columns = new SpendColumns();
     private final Minting minting;
     private final Transfers transfers;
@@ -56,7 +56,7 @@ public final class Ledger implements Service, StakeRegistry {
     /** With another rule of transfer: tests plant their bugs here. */
     Ledger(LedgerConfiguration configuration, StateSpace space, TransferRule.Factory rules) {
         state = new LedgerState(configuration, space);
-        openings = new StateRootProofs(space);
+        rootProofs = new StateRootProofs(space);
         TransferRule rule = rules.create(state);
         minting = new Minting(state);
         transfers = new Transfers(state, rule, columns);
@@ -66,7 +66,7 @@ public final class Ledger implements Service, StakeRegistry {
         reaper = new Reaper(state, space);
         retiring = new Retiring(state, rule, columns, reaper);
         fines = new Fines(state, reaper);
-        queries = new LedgerQueries(state, escrows, openings);
+        queries = new LedgerQueries(state, escrows, rootProofs);
     }
 
     /** Where every replica of a group mounts its ledger. */
@@ -77,7 +77,7 @@ public final class Ledger implements Service, StakeRegistry {
     @Override
     public Reply apply(Ordered command, Context context) {
         try {
-            state.books.undone(); // whatever a command left that ended in an exception was taken back
+            state.books.undone(); // the host has undone any command that ended in an exception
             Reply reply = execute(Framed.read(command.payload()), command, context);
             if (reply.effective()) {
                 state.books.balance();
@@ -165,8 +165,8 @@ public final class Ledger implements Service, StakeRegistry {
     }
 
     /**
-     * Moves free coins of the offender's that are worth the amount, or all she has; breaks one of them into change where none fits.
-     * Returns the value that went over, which is less where she has less or the denominations are too large.
+     * Moves free coins of the offender's that are worth the amount, or all they have; breaks one of them into change where none fits.
+     * Returns the value that went over, which is less where they have less or the denominations are too large.
      */
     public long fine(ClientId offender, ClientId beneficiary, long amountMax, Ordered cause) {
         long moved = fines.fine(offender, beneficiary, amountMax, cause);
@@ -214,9 +214,9 @@ public final class Ledger implements Service, StakeRegistry {
         return queries.path(coin.serial());
     }
 
-    /** As {@link #trail}, for somebody who believes the root of the state as it is now: to be called between two batches. */
+    /** As {@link #trail}, for a verifier that trusts the root of the state as it is now: to be called between two batches. */
     public Optional<TrailProof> trailProof(CoinId coin) {
-        return trail(coin).map(trail -> new TrailProof(trail, openings.now()));
+        return trail(coin).map(trail -> new TrailProof(trail, rootProofs.now()));
     }
 
     /** Where all the value is. */

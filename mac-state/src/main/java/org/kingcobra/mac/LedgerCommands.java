@@ -87,7 +87,7 @@ public final class LedgerCommands {
         }
     }
 
-    /** Puts coins into escrow for a payee; the spends must all name her. */
+    /** Puts coins into escrow for a payee; the spends must all name them. */
     public static ByteString hold(List<Spend> spends, long deadlineMicros) {
         Transfer columns = columns(spends);
         return encode(LedgerCommand.newBuilder()

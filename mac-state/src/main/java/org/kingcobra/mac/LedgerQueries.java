@@ -29,7 +29,7 @@ final class LedgerQueries {
     /** Coins that one question about holdings passes at most: some 2 ms. */
     static final int PASSED_MAX = 1 << 22;
 
-    /** To find a participant by her key. */
+    /** To find a participant by their key. */
     private static final int PARTICIPANT_STEPS = 96;
     /** To look a coin and its holder up. */
     private static final int COIN_STEPS = 48;
@@ -46,12 +46,12 @@ final class LedgerQueries {
 
     private final LedgerState state;
     private final Escrows escrows;
-    private final StateRootProofs openings;
+    private final StateRootProofs rootProofs;
 
-    LedgerQueries(LedgerState state, Escrows escrows, StateRootProofs openings) {
+    LedgerQueries(LedgerState state, Escrows escrows, StateRootProofs rootProofs) {
         this.state = state;
         this.escrows = escrows;
-        this.openings = openings;
+        this.rootProofs = rootProofs;
     }
 
     Reply answer(Framed framed, Ordered question) throws InvalidProtocolBufferException {
@@ -168,7 +168,8 @@ final class LedgerQueries {
         state.work.spend(Math.min(steps, StateRootProofs.STEPS_MAX));
         return trail(
                 query,
-                trail -> openings.open(nowMicros, steps)
+                trail -> rootProofs
+                        .open(nowMicros, steps)
                         .map(opening -> Reply.done(new TrailProof(trail, opening).encode()))
                         .orElse(Reply.refused(LedgerStatus.OPENED_A_MOMENT_AGO)));
     }

@@ -19,7 +19,7 @@ import org.kingcobra.mac.ledger.Participants;
 
 /** All that the ledger's rules read and write. */
 final class LedgerState {
-    /** What the first move to a new participant counts as: she takes up as much memory as so many hops, for ever. */
+    /** What the first move to a new participant counts as: they take up as much memory as so many hops, for ever. */
     static final int NEWCOMER_MOVES = 8;
 
     final LedgerConfiguration configuration;

@@ -22,11 +22,11 @@ public enum LedgerStatus implements Status {
     HOP_NOT_REACHED(102),
     /** The coin has moved on more than 1,024 times since. The ledger does not look back so far: the signer may have made this transfer. */
     HOP_TOO_LONG_AGO(113),
-    /** At a hop gone by: the signer did not hold the coin then. At the newest: she does not hold it now. */
+    /** At a hop gone by: the signer did not hold the coin then. At the newest: they do not hold it now. */
     NOT_THE_OWNER(103),
-    /** The signer did this already: the coin left her at that hop for the same receiver. */
+    /** The signer did this already: the coin left them at that hop for the same receiver. */
     ALREADY_TRANSFERRED(104),
-    /** The coin has moved on since: whoever was paid first has it. */
+    /** The coin has moved on since: the first receiver has it. */
     HOP_GONE_BY(106),
     /** The coin's reference count is 0. */
     COIN_RETIRED(107),
@@ -45,7 +45,7 @@ public enum LedgerStatus implements Status {
     /** Only the mint that the ledger was founded with issues coins. */
     NOT_THE_MINT(120),
     DENOMINATION_UNKNOWN(121),
-    /** The serial number was given out once; it never is again, whatever became of the coin. */
+    /** The serial number was given out once; it never is again, even after the coin is reaped. */
     SERIAL_ALREADY_MINTED(122),
     /** Serial numbers are consecutive. */
     SERIAL_NOT_NEXT(123),
@@ -65,7 +65,7 @@ public enum LedgerStatus implements Status {
     TOO_MANY_ESCROWS(136),
     /** Nothing stays in escrow for so long; the answer says until when. */
     DEADLINE_TOO_FAR(138),
-    /** Until the deadline these coins go to whom a payment slip names, perhaps their holder herself. */
+    /** Until the deadline these coins go to whom a payment slip names, perhaps their holder. */
     SET_ASIDE_FOR_SLIPS(139),
 
     // payment slips
@@ -73,7 +73,7 @@ public enum LedgerStatus implements Status {
     SLIP_NOT_SIGNED(150),
     /** Only the receiver whom the slip names brings it. */
     NOT_THE_RECEIVER(151),
-    /** The payer gave a coin of the slip to somebody else. The answer is the evidence against her. */
+    /** The payer gave a coin of the slip to somebody else. The answer is the evidence against them. */
     DOUBLE_SPEND(105),
 
     // anything
@@ -123,7 +123,7 @@ public enum LedgerStatus implements Status {
         };
     }
 
-    /** How a command to the ledger ended, whoever answered it. */
+    /** How a command to the ledger ended, whether the ledger or the host answered. */
     public static LedgerStatus of(Reply reply) {
         return ALL.stream()
                 .filter(status -> status.code == reply.status())

@@ -75,7 +75,7 @@ public final class MacClient {
                 });
     }
 
-    /** The handle of a coin that somebody says she sent; empty if the ledger says that it is not mine, or not free. */
+    /** The handle of a coin that somebody says they sent; empty if the ledger says that it is not mine, or not free. */
     public CompletableFuture<Optional<MacCoin>> receive(CoinId coin) {
         return ask(LedgerCommands.holders(List.of(coin)), HolderReply.parser(), reply -> {
                     boolean mine = reply.getHolders(0) != 0
@@ -204,7 +204,7 @@ public final class MacClient {
     /**
      * What became of a payment slip.
      *
-     * @param evidence against the payer, if she gave a coin of the slip to somebody else
+     * @param evidence against the payer, if they gave a coin of the slip to somebody else
      */
     public record Redeemed(LedgerStatus status, Optional<DoubleSpend> evidence) {}
 
@@ -261,7 +261,7 @@ public final class MacClient {
                 .thenApply(reply -> answer(reply, () -> decoded(Trail.decode(reply.result()))));
     }
 
-    /** As {@link #trail}, to be shown to somebody who believes the root of the ledger's state and nobody's word. */
+    /** As {@link #trail}, to be shown to a verifier that trusts the root of the ledger's state and nobody's word. */
     public CompletableFuture<Answer<TrailProof>> trailProof(CoinId coin, long fromHop) {
         return submit(LedgerCommands.trailProof(coin, fromHop))
                 .thenApply(reply -> answer(reply, () -> decoded(TrailProof.decode(reply.result()))));

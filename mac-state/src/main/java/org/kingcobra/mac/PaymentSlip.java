@@ -38,9 +38,9 @@ public final class PaymentSlip {
     }
 
     /**
-     * Signs a slip, whatever was signed before: {@link BlankSlip} does so once.
+     * Signs a slip, without checking for earlier ones: {@link BlankSlip} does so once.
      *
-     * @param escrow number of the operation by which the payer set the coins aside; 0 if she did not
+     * @param escrow number of the operation by which the payer set the coins aside; 0 if they did not
      * @param spends to one receiver
      */
     public static PaymentSlip sign(Digest group, Identity payer, long escrow, List<Spend> spends, long deadlineMicros) {

@@ -82,7 +82,7 @@ final class Reaper {
             int signer = state.participants.number(command.client());
             long value = 0;
             for (int i = 0; i < columns.count(); i++) {
-                // to herself: giving a coin up is no spend to anybody
+                // to the signer: giving a coin up is no spend to anybody
                 LedgerStatus status = rule.check(signer, columns.coin(i), columns.hop(i), signer);
                 boolean mayNotMove =
                         status == LedgerStatus.COIN_WORN_OUT || status == LedgerStatus.COIN_MOVED_TOO_OFTEN;

@@ -36,7 +36,7 @@ final class Receivers {
         return receiver < columns.table().size() ? numberInTable(receiver) : TransferRule.NOBODY;
     }
 
-    /** A newcomer may stand in the table twice, and have her number since the first time. */
+    /** A newcomer may stand in the table twice, and have their number since the first time. */
     private int numberInTable(int place) {
         if (numbers[place] == TransferRule.NEWCOMER) {
             numbers[place] = participants.number(columns.table().get(place));

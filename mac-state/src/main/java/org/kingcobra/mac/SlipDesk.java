@@ -16,7 +16,7 @@ import org.kingcobra.mac.ledger.HopKind;
 /**
  * Takes payment slips from the receivers whom they name. A slip is a transfer that its payer signed and its receiver sends: coins that
  * were set aside for it are free again, then all of them move or none. A slip that cannot be honoured because the payer gave a coin to
- * somebody else convicts her; nothing else does. An honest payer is safe: while one of her slips is valid, its coins leave her by this
+ * somebody else convicts them; nothing else does. An honest payer is safe: while one of their slips is valid, its coins leave them by this
  * slip alone.
  */
 final class SlipDesk {
@@ -92,7 +92,7 @@ final class SlipDesk {
         return LedgerStatus.DONE;
     }
 
-    /** Looks for a coin of the slip that the payer gave away by her own will, to anybody but the slip's receiver. */
+    /** Looks for a coin of the slip that the payer gave away by their own will, to anybody but the slip's receiver. */
     private Optional<ByteString> accusation(PaymentSlip slip, Context context) {
         int payer = state.participants.number(slip.payer());
         int receiver = state.participants.number(slip.receiver());

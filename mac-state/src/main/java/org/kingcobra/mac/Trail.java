@@ -32,8 +32,8 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
     /**
      * One holder.
      *
-     * @param hop how the coin came to her
-     * @param receiver her participant record
+     * @param hop how the coin came to them
+     * @param receiver their participant record
      */
     public record Step(RecordProof hop, RecordProof receiver) {
         public Hop facts() {

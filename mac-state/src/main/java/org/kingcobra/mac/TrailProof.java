@@ -10,7 +10,7 @@ import org.kingcobra.bft.state.SpaceRoots;
 import org.kingcobra.mac.wire.TrailProofReply;
 
 /**
- * A coin's trail for somebody who believes the root of the ledger's state and nothing else: what replicas name for the ledger and a
+ * A coin's trail for a verifier that trusts the root of the ledger's state and nothing else: what replicas name for the ledger and a
  * checkpoint certifies. Checked offline by arithmetic alone (M-MAC-05).
  *
  * @param opening the roots of the ledger's collections, to which the trail leads and from which the state's root is recomputed

@@ -4,7 +4,7 @@ import org.kingcobra.mac.ledger.CoinRun;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopLink;
 
-/** Whether a participant may give a coin away, as she signed it: coin, hop and receiver. Changes nothing. */
+/** Whether a participant may give a coin away, as they signed it: coin, hop and receiver. Changes nothing. */
 class TransferRule {
     /** Receiver of a transfer that names nobody. */
     static final int NOBODY = -1;
@@ -80,7 +80,7 @@ class TransferRule {
     }
 
     /**
-     * A spend of a hop gone by harms nobody, whatever its signer meant by it: two devices of one owner, a repetition after an answer
+     * A spend of a hop gone by harms nobody, and has innocent causes: two devices of one owner, a repetition after an answer
      * that was lost. It is told what it needs to know, and that is all.
      */
     private LedgerStatus checkHopGoneBy(int signer, int coin, int hop, int receiver) {

@@ -39,7 +39,7 @@ import org.kingcobra.request.RequestService;
 import org.kingcobra.request.wire.MarketCommand;
 import org.kingcobra.request.wire.ReportProblem;
 
-/** The arbiters' rows: Eve complains as often as she can, of whoever there is, with evidence that takes long to check. */
+/** The arbiters' rows: Eve complains as often as she can, of every provider, with evidence that takes long to check. */
 public final class ArbiterCosts {
     private static final int MANY = 8_192;
     private static final int ARBITERS = 256;

@@ -6,13 +6,13 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionScratch;
 
-/** Rounds of readings, a truth in noise and tau liars among them, drawn from a fixed seed and fused one after the other. */
+/** Rounds of readings, a truth in noise and tau faulty sensors among them, drawn from a fixed seed and fused one after the other. */
 public final class FusionRounds {
     private static final int ROUNDS = 64; // a power of two; more than branch predictors learn by heart
     private static final int SEED = 1996;
     private static final int TRUTH = 20_000_000;
     private static final int HALF_WIDTH = 1_000_000;
-    private static final int LIE = 5_000_000;
+    private static final int FAULTY_SPREAD = 5_000_000;
 
     private final FusionParameters parameters;
     private final FusionScratch scratch;
@@ -33,8 +33,8 @@ public final class FusionRounds {
         }
     }
 
-    private void draw(Random random, int round, int sensor, boolean liar) {
-        int spread = liar ? LIE : HALF_WIDTH;
+    private void draw(Random random, int round, int sensor, boolean isFaulty) {
+        int spread = isFaulty ? FAULTY_SPREAD : HALF_WIDTH;
         long middle = (long) TRUTH + random.nextInt(2 * spread) - spread;
         lows[round][sensor] = middle - HALF_WIDTH;
         highs[round][sensor] = middle + HALF_WIDTH;

@@ -47,7 +47,7 @@ final class LoneLedger {
         }
     }
 
-    /** Moves the next coins from whoever has them all, or did before this pass over them, to the other. */
+    /** Moves the next coins from the payer of this pass to the other person. */
     Ordered nextCommand() {
         if (moved + batch > COINS) {
             moved = 0;

@@ -23,7 +23,7 @@ final class KillRun {
     private static final int ANSWERS_NEEDED = 200;
 
     private static final long AFTERMATH_MILLIS = 500;
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final long LOOK_MILLIS = 5;
 
     private final ReplicaGroup group;
@@ -75,7 +75,7 @@ final class KillRun {
                 }
             }
             // the rest are answered in time or not at all; then they are nobody's acknowledgement
-            boolean unused = free.tryAcquire(OUTSTANDING, PATIENCE_SECONDS, TimeUnit.SECONDS);
+            boolean unused = free.tryAcquire(OUTSTANDING, TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ClientException e) {
@@ -129,7 +129,7 @@ final class KillRun {
     }
 
     private static boolean await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline >= 0) {
                 return false;

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 
 /**
- * Entrants under one kind of load. They take turns window by window, in a turning order, so that whatever else the machine does
+ * Entrants under one kind of load. They take turns window by window, in a turning order, so that other load on the machine
  * meets all of them; the last entrant is compared to each of the others, round by round.
  */
 public final class Contest {

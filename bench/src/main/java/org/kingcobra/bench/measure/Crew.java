@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Threads that do the same for a while; they inherit the thread group of whoever calls. */
+/** Threads that do the same for a while; they inherit the thread group of the caller. */
 final class Crew {
     private Crew() {}
 

@@ -163,7 +163,7 @@ public final class BareGroup implements AutoCloseable {
         }
     }
 
-    /** Hands replies to injected requests to whoever injected them, and sends all others as the artifact would. */
+    /** Hands replies to injected requests to the injector, and sends all others as the artifact would. */
     static final class TappedReplier extends DefaultReplier {
         /** Told of a request that one replica has executed, its reply attached. */
         @FunctionalInterface

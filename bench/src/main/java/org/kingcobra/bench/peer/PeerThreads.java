@@ -63,7 +63,7 @@ final class PeerThreads extends QuietThreads {
                 .forEach(Thread::interrupt);
     }
 
-    /** Waits until every thread has ended, whatever the artifact's threads sleep for; whether they did in time. */
+    /** Waits until every thread has ended, however long it sleeps. Returns whether they did in time. */
     boolean end() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS_MAX);
         List<Thread> left = alive();

@@ -8,7 +8,7 @@ import org.kingcobra.bft.model.Digest;
 
 /**
  * Where a state is cut: what stands before a border makes it one, not how far it is from the beginning. What is put in or taken
- * out moves the next borders alone, so that whatever two states have in common falls into equal chunks (content-defined chunking
+ * out moves the next borders alone, so that what two states have in common falls into equal chunks (content-defined chunking
  * by a gear sum: Xia et al., <i>FastCDC</i>, USENIX ATC 2016).
  */
 public final class ContentChunker {
@@ -55,7 +55,7 @@ public final class ContentChunker {
         return end;
     }
 
-    /** That there is a border behind a byte, of all values that the highest bits of a sum may have. */
+    /** That there is a border after a byte, of all values that the highest bits of a sum may have. */
     private static long chance(int aboutBytes) {
         return (1L << CHANCE_BITS) / Math.max(1, aboutBytes / 2);
     }

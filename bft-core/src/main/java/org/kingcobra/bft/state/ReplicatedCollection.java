@@ -8,7 +8,8 @@ import org.kingcobra.bft.state.Page.PageList;
 /** One named part of a service's state. */
 public interface ReplicatedCollection {
     /**
-     * The contents as they are now, and as these pages stay however the contents change. Equal contents give equal pages, whatever led to them. Costs what has changed
+     * The contents as they are now, and as these pages stay however the contents change. Equal contents give equal pages, regardless of history.
+     * Costs what has changed
      * since the last time, and little for each page: a page copies its bytes when they are asked for, or are about to change.
      */
     List<Page> pages();

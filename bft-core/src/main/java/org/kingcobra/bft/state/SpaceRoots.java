@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.wire.SpaceRootsMessage;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The roots of a space's collections, by name: they open the space's own root. Who believes that root recomputes it from these and
+ * The roots of a space's collections, by name: they open the space's own root. A verifier that trusts that root recomputes it from these and
  * then believes each of them, so that a proof which leads to one collection's root leads on to what a group certifies. A space of
  * another service with other collections recomputes to another root.
  */

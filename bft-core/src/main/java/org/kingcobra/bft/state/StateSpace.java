@@ -68,7 +68,7 @@ public final class StateSpace {
         return journal.work();
     }
 
-    /** Whether the journal can take back whatever a command changes here. */
+    /** Whether the journal can take back all that a command changes here. */
     public boolean isJournaled() {
         return isJournaled;
     }

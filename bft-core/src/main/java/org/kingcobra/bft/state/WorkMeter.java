@@ -37,7 +37,7 @@ public final class WorkMeter {
         exhausted = false;
     }
 
-    /** Whether the command has asked for more than there was, whatever the service made of the exception. */
+    /** Whether the command has asked for more than there was, even if the service caught the exception. */
     public boolean isExhausted() {
         return exhausted;
     }

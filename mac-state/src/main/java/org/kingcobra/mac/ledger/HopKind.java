@@ -27,7 +27,7 @@ public enum HopKind {
         return code;
     }
 
-    /** Whether the holder before gave this coin away with her own hand; only against such a hop can she spend twice. */
+    /** Whether the holder before gave this coin away with their own hand; only against such a hop can they spend twice. */
     public boolean isSpentByHolder() {
         return this == TRANSFERRED || this == RELEASED;
     }

@@ -46,12 +46,12 @@ public final class Participants {
         return size() >= PARTICIPANTS_MAX;
     }
 
-    /** The participant's number; 0 if she has none. */
+    /** The participant's number; 0 if they have none. */
     public int number(ClientId id) {
         return directory.numbers.get(id);
     }
 
-    /** The participant's number, which she is given if she has none. */
+    /** The participant's number, which they are given if they have none. */
     public int register(ClientId id) {
         int known = number(id);
         if (known != 0) {

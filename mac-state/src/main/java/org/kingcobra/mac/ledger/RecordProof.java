@@ -51,7 +51,7 @@ public record RecordProof(
             place >>= 1;
         }
         long row = path.size() < Long.SIZE ? leaves >> path.size() : 0;
-        // a peak is the last node of an odd row, and stands behind those of larger trees
+        // a peak is the last node of an odd row, and comes after those of larger trees
         boolean isPeak = (row & 1) == 1 && place == row - 1;
         return isPeak
                 && peaks.size() == Long.bitCount(leaves)

@@ -291,7 +291,7 @@ public final class FileStorage implements Storage, AutoCloseable {
         }
     }
 
-    /** Whatever goes wrong is the device's failure to those who wait. */
+    /** Any error is reported to the waiting callers as a failure of the device. */
     @SuppressWarnings("IllegalCatch") // the bottom of a thread: it is told, and nothing is written any more
     private Optional<Throwable> perform(Work work, List<GrowingFile> synced) {
         try {

@@ -6,13 +6,13 @@ import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 
 /**
- * Tells a replica's first start from one after it lost its memory (rule 10): whoever sets a replica up writes a token,
+ * Tells a replica's first start from one after it lost its memory (rule 10): setting a replica up writes a token,
  * and its first start removes it before the first message, in every {@link Durability}. Without the token, a replica
  * without its votes must not vote.
  */
 public final class FirstBoot {
-    /** The nonce of a replica's first life. */
-    public static final ByteString FIRST_LIFE = ByteString.EMPTY;
+    /** The nonce of a replica's first incarnation. */
+    public static final ByteString FIRST_INCARNATION = ByteString.EMPTY;
 
     static final String TOKEN = "first-boot";
 
@@ -23,10 +23,10 @@ public final class FirstBoot {
     /** How a replica starts. */
     public enum Start {
         /** It has never sent anything. */
-        FIRST_LIFE,
-        /** It goes on from its records, in the life that it was in. */
+        FIRST_INCARNATION,
+        /** It goes on from its records, in the incarnation that it was in. */
         CONTINUED,
-        /** It does not know what it has sent: it is to begin a life with a nonce of its own and to rejoin (rule 11). */
+        /** It does not know what it has sent: it is to begin an incarnation with a nonce of its own and to rejoin (rule 11). */
         AMNESIAC,
         /** There is no room for the first record: nothing has happened, to be tried again. */
         REFUSED
@@ -47,8 +47,8 @@ public final class FirstBoot {
         boolean hasToken = storage.files().contains(TOKEN);
         Start start = decide(hasToken, opened.recovered(), durability);
         boolean hasLog = opened.recovered().damage() != Damage.EMPTY;
-        if (start == Start.FIRST_LIFE && (hasLog || durability != Durability.MEMORY)) {
-            Storage.Outcome outcome = opened.log().beginLife(FIRST_LIFE, durability);
+        if (start == Start.FIRST_INCARNATION && (hasLog || durability != Durability.MEMORY)) {
+            Storage.Outcome outcome = opened.log().beginIncarnation(FIRST_INCARNATION, durability);
             if (outcome != Storage.Outcome.WRITTEN) {
                 return Start.REFUSED;
             }
@@ -66,11 +66,11 @@ public final class FirstBoot {
     private static Start decide(boolean hasToken, Recovered recovered, Durability durability) {
         boolean hasRecords = !recovered.records().isEmpty();
         if (hasToken && !hasRecords && recovered.damage() != Damage.DAMAGED) {
-            return Start.FIRST_LIFE;
+            return Start.FIRST_INCARNATION;
         }
         boolean knowsItsVotes = durability != Durability.MEMORY
                 && recovered.damage().isComplete()
-                && recovered.life().filter(LoggedIncarnation::isDurable).isPresent();
+                && recovered.incarnation().filter(LoggedIncarnation::isDurable).isPresent();
         return knowsItsVotes ? Start.CONTINUED : Start.AMNESIAC;
     }
 }

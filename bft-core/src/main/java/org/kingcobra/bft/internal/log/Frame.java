@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.ByteStrings;
 
 /**
  * What files are made of: magic, kind, length, position, the checksum of the frame before, its own checksum, payload. A
- * checksum covers the one before, so that a frame that was written elsewhere or in another life does not fit where it stands.
+ * checksum covers the one before, so that a frame that was written elsewhere or in another incarnation does not fit where it stands.
  *
  * @param position counts the frames of a log
  * @param previous the checksum of the frame before

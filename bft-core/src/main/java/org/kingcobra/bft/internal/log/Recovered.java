@@ -14,7 +14,7 @@ import org.kingcobra.bft.state.StateImage;
  * What a replica's files came to.
  *
  * @param reason what was found, for people; empty where nothing is wrong
- * @param life whose votes these are; none where that cannot be told
+ * @param incarnation whose votes these are; none where that cannot be told
  * @param cut what may be missing before the records
  * @param records in order; where the log is {@link Damage#DAMAGED}, those before the damage
  * @param snapshot the newest that is intact
@@ -22,7 +22,7 @@ import org.kingcobra.bft.state.StateImage;
 public record Recovered(
         Damage damage,
         String reason,
-        Optional<LoggedIncarnation> life,
+        Optional<LoggedIncarnation> incarnation,
         Cut cut,
         List<LogRecord> records,
         Optional<Snapshot> snapshot) {
@@ -33,7 +33,7 @@ public record Recovered(
         TORN_TAIL,
         /** There is no log. */
         EMPTY,
-        /** Votes that were sent may be missing: the replica must not vote in this life any more. */
+        /** Votes that were sent may be missing: the replica must not vote in this incarnation any more. */
         DAMAGED;
 
         /** Whether every vote that was sent in DURABLE mode is among the records. */
@@ -42,7 +42,7 @@ public record Recovered(
         }
     }
 
-    /** The state at a checkpoint. Its certificate is as it was written: whoever relies on it verifies it. */
+    /** The state at a checkpoint. Its certificate is as it was written: the caller verifies it. */
     public record Snapshot(Certificate checkpoint, StateImage state) {
         public long sequence() {
             return checkpoint.sequence();
@@ -54,7 +54,7 @@ public record Recovered(
     }
 
     /**
-     * The checkpoint for which a log was cut: of the votes up to there some may be missing, of those behind it none. So a replica goes
+     * The checkpoint for which a log was cut: of the votes up to there some may be missing, of those after it none. So a replica goes
      * on from the state of that checkpoint or of a later one, and from no other.
      *
      * @param state the digest that a quorum has signed
@@ -67,7 +67,7 @@ public record Recovered(
             return new Cut(checkpoint.sequence(), checkpoint.digest());
         }
 
-        /** Whether no vote behind a checkpoint's state is missing. */
+        /** Whether no vote after a checkpoint's state is missing. */
         public boolean isCoveredBy(Certificate checkpoint) {
             return checkpoint.sequence() > sequence || at(checkpoint).equals(this);
         }
@@ -76,7 +76,7 @@ public record Recovered(
     /**
      * Whose votes a log holds.
      *
-     * @param nonce of the life; {@link FirstBoot#FIRST_LIFE empty} for a replica's first
+     * @param nonce of the incarnation; {@link FirstBoot#FIRST_INCARNATION empty} for a replica's first
      * @param isDurable whether all votes that were sent are among the records: they waited for the disk, or the replica was stopped in good order
      */
     public record LoggedIncarnation(ByteString nonce, boolean isDurable) {

@@ -71,7 +71,7 @@ final class Recovery {
 
     private Result intact(long begin, Optional<Recovered.Snapshot> snapshot) {
         Damage damage = isTorn ? Damage.TORN_TAIL : Damage.NOTHING;
-        String reason = isTorn ? "expected a frame behind frame " + chain.position() + ", found part of one" : "";
+        String reason = isTorn ? "expected a frame after frame " + chain.position() + ", found part of one" : "";
         SegmentHeader header = last.orElseThrow().header();
         LogEnd end = new LogEnd(
                 chain,
@@ -80,12 +80,12 @@ final class Recovery {
                 last.orElseThrow().last().end(),
                 header.salt(),
                 starts(),
-                header.life(),
+                header.incarnation(),
                 header.cut(),
                 segments,
                 newest);
         return new Result(
-                new Recovered(damage, reason, Optional.of(header.life()), header.cut(), records, snapshot),
+                new Recovered(damage, reason, Optional.of(header.incarnation()), header.cut(), records, snapshot),
                 end,
                 snapshots);
     }
@@ -162,7 +162,7 @@ final class Recovery {
     private long takeRecord(ByteString record) {
         Optional<LogRecord> entry = LogRecordCodec.decode(record);
         if (entry.isEmpty()) {
-            lose("expected a record in or behind frame " + chain.position());
+            lose("expected a record in or after frame " + chain.position());
             return 0;
         }
         records.add(entry.get());
@@ -172,7 +172,7 @@ final class Recovery {
     }
 
     /**
-     * What is behind the last frame was never synced, unless a mark says so. A later frame may be there all the same: what is not
+     * What is after the last frame was never synced, unless a mark says so. A later frame may be there all the same: what is not
      * synced gets to the disk in any order.
      */
     private void judgeEnd(ReadSegment end) {
@@ -182,7 +182,7 @@ final class Recovery {
         }
     }
 
-    /** One segment as it was read: its intact frames from the first on, and what is behind them. */
+    /** One segment as it was read: its intact frames from the first on, and what is after them. */
     static final class ReadSegment {
         /** A frame and where it ends in the file. */
         record Placed(Frame frame, long end) {}
@@ -248,7 +248,7 @@ final class Recovery {
             return Optional.empty();
         }
 
-        /** Whether there is nothing behind the last frame but what a file is preallocated with. */
+        /** Whether there is nothing after the last frame but what a file is preallocated with. */
         boolean endsClean() {
             ByteString rest = bytes.substring((int) last().end());
             for (int i = 0; i < rest.size(); i++) {

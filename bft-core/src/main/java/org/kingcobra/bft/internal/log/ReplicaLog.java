@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.order.LogRecord;
 
 /**
  * The durable log of one replica (rule 10). Writes go to the storage at once; what they are worth is known when a sync
- * that began behind them is confirmed: {@link #beginSync()}, have the storage synced, {@link #synced}. A sync that
+ * that began after them is confirmed: {@link #beginSync()}, have the storage synced, {@link #synced}. A sync that
  * fails is a crash: nobody can tell any more what the disk holds. Every write may be refused for want of space; then
  * nothing is lost and it may be tried again. Pure; one thread at a time.
  */
@@ -84,7 +84,7 @@ public final class ReplicaLog {
 
     /**
      * Reads a replica's files. What is {@link Recovered#damage() complete} goes on; anything else takes no record until a
-     * {@link #beginLife life begins}.
+     * {@link #beginIncarnation incarnation begins}.
      */
     public static Opened open(Storage storage, LogSettings settings) {
         Recovery.Result found = new Recovery(storage, settings).read();
@@ -112,11 +112,11 @@ public final class ReplicaLog {
     }
 
     /**
-     * Votes from now on are of another life; the records so far are forgotten once that is on disk.
+     * Votes from now on are of another incarnation; the records so far are forgotten once that is on disk.
      *
      * @param durability whether its votes will wait for the disk
      */
-    public Storage.Outcome beginLife(ByteString nonce, Durability durability) {
+    public Storage.Outcome beginIncarnation(ByteString nonce, Durability durability) {
         NavigableSet<Long> old = LogFiles.numbers(storage, LogFiles.SEGMENT);
         Storage.Outcome outcome = writer.startOver(LoggedIncarnation.of(nonce, durability));
         if (outcome == Storage.Outcome.WRITTEN) {
@@ -149,7 +149,7 @@ public final class ReplicaLog {
     public Storage.Outcome append(LogRecord entry) {
         check(
                 isAlive,
-                "a record of kind %s in a log without a life",
+                "a record of kind %s in a log without an incarnation",
                 entry.getClass().getSimpleName());
         Storage.Outcome outcome = writer.append(entry);
         if (outcome == Storage.Outcome.WRITTEN) {
@@ -165,7 +165,7 @@ public final class ReplicaLog {
      * kept, with the records from the older one on.
      */
     public Storage.Outcome checkpoint(Recovered.Snapshot snapshot) {
-        check(isAlive, "a snapshot at %s in a log without a life", snapshot.sequence());
+        check(isAlive, "a snapshot at %s in a log without an incarnation", snapshot.sequence());
         if (isKept(snapshot.sequence())) {
             return Storage.Outcome.WRITTEN;
         }

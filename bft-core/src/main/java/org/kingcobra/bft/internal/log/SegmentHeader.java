@@ -30,7 +30,7 @@ record SegmentHeader(
         long previousBytes,
         long marked,
         long start,
-        LoggedIncarnation life,
+        LoggedIncarnation incarnation,
         Cut cut,
         List<ByteString> carried) {
     SegmentHeader {
@@ -46,8 +46,8 @@ record SegmentHeader(
                 .setPreviousBytes(previousBytes)
                 .setMarked(marked)
                 .setStart(start)
-                .setLife(life.nonce())
-                .setDurable(life.isDurable())
+                .setIncarnation(incarnation.nonce())
+                .setDurable(incarnation.isDurable())
                 .addAllCarried(carried);
         if (!cut.equals(Cut.NONE)) {
             header.setCut(CutProto.newBuilder()
@@ -68,7 +68,7 @@ record SegmentHeader(
                     header.getPreviousBytes(),
                     header.getMarked(),
                     header.getStart(),
-                    new LoggedIncarnation(header.getLife(), header.getDurable()),
+                    new LoggedIncarnation(header.getIncarnation(), header.getDurable()),
                     cut(header),
                     header.getCarriedList()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {

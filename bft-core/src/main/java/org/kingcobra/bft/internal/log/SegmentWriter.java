@@ -28,7 +28,7 @@ final class SegmentWriter {
     private long index;
     private long bytes;
     private long salt;
-    private LoggedIncarnation life;
+    private LoggedIncarnation incarnation;
     private Cut cut;
     private long marked;
     private final long start;
@@ -46,7 +46,7 @@ final class SegmentWriter {
         this.index = end.index();
         this.bytes = end.bytes();
         this.salt = end.salt();
-        this.life = end.life();
+        this.incarnation = end.incarnation();
         this.cut = end.cut();
         this.start = end.starts() + 1;
     }
@@ -94,8 +94,8 @@ final class SegmentWriter {
         long next = index + 1;
         List<ByteString> carried =
                 newest.values().stream().map(LogRecordCodec::encode).toList();
-        SegmentHeader header =
-                new SegmentHeader(settings.owner(), next, newBegin, salt, bytes, marked, start, life, cut, carried);
+        SegmentHeader header = new SegmentHeader(
+                settings.owner(), next, newBegin, salt, bytes, marked, start, incarnation, cut, carried);
         Frame opening = chain.next(FrameKind.SEGMENT, header.encode());
         storage.delete(file(next)); // what a crash or a failed write left of it
         Storage.Outcome outcome = storage.append(file(next), opening.encode(Frame.OPENING));
@@ -115,7 +115,7 @@ final class SegmentWriter {
         return outcome;
     }
 
-    /** What is behind the segment that follows on what could be read is of a past that did not happen. */
+    /** What is after the segment that follows on what could be read is of a past that did not happen. */
     private void deleteTornSegments() {
         if (!hasBegun) {
             hasBegun = true;
@@ -126,39 +126,39 @@ final class SegmentWriter {
     }
 
     /** A log that knows nothing of what was before; the old one counts until the new one's first segment is on disk. */
-    Storage.Outcome startOver(LoggedIncarnation newLife) {
+    Storage.Outcome startOver(LoggedIncarnation newIncarnation) {
         TreeMap<RecordTopic, LogRecord> kept = new TreeMap<>(newest);
         long oldSalt = salt;
-        LoggedIncarnation oldLife = life;
+        LoggedIncarnation oldIncarnation = incarnation;
         Cut oldCut = cut;
         newest.clear();
         salt = settings.salt();
-        life = newLife;
+        incarnation = newIncarnation;
         cut = Cut.NONE;
         Storage.Outcome outcome = beginSegment(index + 1);
         if (outcome != Storage.Outcome.WRITTEN) {
             newest.putAll(kept);
             salt = oldSalt;
-            life = oldLife;
+            incarnation = oldIncarnation;
             cut = oldCut;
         }
         return outcome;
     }
 
-    /** A segment that carries on, and says whether all votes of the life are in the log. */
+    /** A segment that carries on, and says whether all votes of the incarnation are in the log. */
     Storage.Outcome vouch(boolean isWhole) {
-        LoggedIncarnation before = life;
-        life = new LoggedIncarnation(before.nonce(), isWhole);
-        Storage.Outcome outcome = life.equals(before) ? Storage.Outcome.WRITTEN : carryOn();
+        LoggedIncarnation before = incarnation;
+        incarnation = new LoggedIncarnation(before.nonce(), isWhole);
+        Storage.Outcome outcome = incarnation.equals(before) ? Storage.Outcome.WRITTEN : carryOn();
         if (outcome != Storage.Outcome.WRITTEN) {
-            life = before;
+            incarnation = before;
         }
         return outcome;
     }
 
     /** A segment that carries on, without those that are not needed where there is the state of a checkpoint. */
     Storage.Outcome cut(Certificate checkpoint) {
-        long needed = firstNeededBehind(checkpoint.sequence());
+        long needed = firstNeededAfter(checkpoint.sequence());
         if (needed <= begin) {
             return carryOn();
         }
@@ -180,7 +180,7 @@ final class SegmentWriter {
     }
 
     /** The first segment that is needed where everything up to a sequence is not. */
-    private long firstNeededBehind(long sequence) {
+    private long firstNeededAfter(long sequence) {
         for (Map.Entry<Long, Long> segment : segments.entrySet()) {
             if (segment.getValue() > sequence) {
                 return segment.getKey();
@@ -211,11 +211,11 @@ final class SegmentWriter {
             long bytes,
             long salt,
             long starts,
-            LoggedIncarnation life,
+            LoggedIncarnation incarnation,
             Cut cut,
             TreeMap<Long, Long> segments,
             TreeMap<RecordTopic, LogRecord> newest) {
-        /** Of a log that is not there; the first segment will be the one behind. */
+        /** Of a log that is not there; the first segment will be the one after. */
         static LogEnd none(long lastIndex, long lastPosition, long salt, long starts) {
             return new LogEnd(
                     new Chain(lastPosition, 0),

@@ -11,9 +11,9 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.Effect;
 
 /**
- * Keeps what a step asks for in order and back until the disk holds what must come before (rule 10): an effect behind a
+ * Keeps what a step asks for in order and back until the disk holds what must come before (rule 10): an effect after a
  * record leaves when a sync that began after that record was written is confirmed. One sync serves everything written before it
- * began. Nothing overtakes anything. Where a record finds no room, it and all behind it stay until there is; whoever drives the
+ * began. Nothing overtakes anything. Where a record finds no room, it and all after it stay until there is; the shell of the
  * replica lets nothing happen to it meanwhile, so that it stops voting before it forgets a vote.
  *
  * <p>Before anything else leaves, what was there at the start is synced: what can be read after a crash may not yet be on disk.
@@ -46,7 +46,7 @@ public final class WriteBarrier {
     }
 
     /**
-     * The replica goes on from a state that others gave it. Its log lacks what led there, so whatever follows waits for the state
+     * The replica goes on from a state that others gave it. Its log lacks what led there, so all that follows waits for the state
      * as for a record.
      */
     public void takeOver(Recovered.Snapshot state) {

@@ -43,7 +43,7 @@ public record Boot(
         ReplicaLog.Opened opened = ReplicaLog.open(storage, settings);
         return switch (FirstBoot.start(storage, opened, durability)) {
             case REFUSED -> Optional.empty();
-            case FIRST_LIFE -> Optional.of(begin(opened.log(), durability, parts, Digest.ZERO));
+            case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, parts, Digest.ZERO));
             case CONTINUED -> {
                 Optional<Boot> whole = goOn(opened, durability, parts);
                 yield whole.isPresent() ? whole : forget(opened.log(), durability, parts, nonce);
@@ -70,8 +70,8 @@ public record Boot(
     }
 
     private static Optional<Boot> forget(ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce) {
-        boolean isWritten =
-                durability == Durability.MEMORY || log.beginLife(nonce.bytes(), durability) == Storage.Outcome.WRITTEN;
+        boolean isWritten = durability == Durability.MEMORY
+                || log.beginIncarnation(nonce.bytes(), durability) == Storage.Outcome.WRITTEN;
         return isWritten ? Optional.of(begin(log, durability, parts, nonce)) : Optional.empty();
     }
 
@@ -88,9 +88,9 @@ public record Boot(
     private static Optional<Boot> goOn(ReplicaLog.Opened opened, Durability durability, ReplicaConfig parts) {
         Recovered recovered = opened.recovered();
         Digest nonce = recovered
-                .life()
+                .incarnation()
                 .map(LoggedIncarnation::nonce)
-                .filter(life -> !life.equals(FirstBoot.FIRST_LIFE))
+                .filter(life -> !life.equals(FirstBoot.FIRST_INCARNATION))
                 .map(Digest::new)
                 .orElse(Digest.ZERO);
         WriteBarrier barrier = new WriteBarrier(opened.log(), durability);

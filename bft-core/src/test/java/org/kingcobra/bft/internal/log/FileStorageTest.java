@@ -45,7 +45,7 @@ class FileStorageTest {
         folder = above.resolve("group").resolve("replica-2");
         storage = FileStorage.open(folder);
         log = ReplicaLog.open(storage, SETTINGS).log();
-        assertEquals(Outcome.WRITTEN, log.beginLife(FirstBoot.FIRST_LIFE, Durability.DURABLE));
+        assertEquals(Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
         sync();
     }
 

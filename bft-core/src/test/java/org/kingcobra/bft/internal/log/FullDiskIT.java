@@ -56,7 +56,7 @@ class FullDiskIT {
         long refusedAt;
         try (FileStorage storage = FileStorage.open(disk.resolve("replica"))) {
             ReplicaLog log = LoggingProcess.open(storage, 1).log();
-            assertEquals(Outcome.WRITTEN, log.beginLife(FirstBoot.FIRST_LIFE, Durability.DURABLE));
+            assertEquals(Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
             Files.write(other, new byte[OTHER_BYTES]);
             refusedAt = appendFrom(1, storage, log);
             assertTrue(refusedAt > 1, "expected room for some records");

@@ -29,7 +29,7 @@ import org.kingcobra.bft.internal.wire.SegmentProto;
 /** Snapshots, and the log that is cut for them. */
 class LogCutsTest extends LogScene {
     @Test
-    void theLogIsCutBehindTheOlderOfTwoSnapshotsAndKeepsTheNewestStopAndLead() {
+    void theLogIsCutAfterTheOlderOfTwoSnapshotsAndKeepsTheNewestStopAndLead() {
         live();
         append(stopped(1), led(1), entered(1), stopped(2), led(2), entered(2));
         grow(1, 40);
@@ -81,27 +81,28 @@ class LogCutsTest extends LogScene {
     }
 
     @Test
-    void aNewLifeHasNothingThatWasCut() {
+    void aNewIncarnationHasNothingThatWasCut() {
         live();
         grow(1, 40);
-        assertEquals(Outcome.WRITTEN, log.beginLife(ByteString.copyFromUtf8("second life"), Durability.ASYNC));
+        assertEquals(
+                Outcome.WRITTEN, log.beginIncarnation(ByteString.copyFromUtf8("second incarnation"), Durability.ASYNC));
         syncAll();
         assertEquals(Cut.NONE, recover().cut());
         assertEquals(
-                Optional.of(new LoggedIncarnation(ByteString.copyFromUtf8("second life"), false)),
-                recover().life());
+                Optional.of(new LoggedIncarnation(ByteString.copyFromUtf8("second incarnation"), false)),
+                recover().incarnation());
     }
 
-    /** Else a disk that has room for three snapshots would have none for the state with which the new life goes on. */
+    /** Else a disk that has room for three snapshots would have none for the state with which the new incarnation goes on. */
     @Test
-    void aNewLifeKeepsTheNewestSnapshotOfTheOneBeforeAlone() {
+    void aNewIncarnationKeepsTheNewestSnapshotOfTheOneBeforeAlone() {
         live();
         grow(1, 40);
         storage.truncate(last(LogFiles.SEGMENT), 10);
         assertEquals(Damage.DAMAGED, recover().damage());
         assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
         live();
-        assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size(), "until the life is on disk");
+        assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size(), "until the incarnation is on disk");
         syncAll();
         assertEquals(Set.of(40L), LogFiles.numbers(storage, LogFiles.SNAPSHOT));
         assertEquals(Optional.of(snapshot(40)), recover().snapshot());
@@ -162,7 +163,7 @@ class LogCutsTest extends LogScene {
         assertEquals(recovered.records(), recover().records());
     }
 
-    /** Else a replica that fell behind could never take over a state, and a log would grow until the disk is full. */
+    /** Else a replica that fell after could never take over a state, and a log would grow until the disk is full. */
     @Test
     void aDiskWithRoomForTwoSnapshotsTakesAThird() {
         live();

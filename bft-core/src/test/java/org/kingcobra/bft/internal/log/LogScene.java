@@ -44,7 +44,7 @@ class LogScene {
     }
 
     void live() {
-        assertEquals(Outcome.WRITTEN, log.beginLife(FirstBoot.FIRST_LIFE, Durability.DURABLE));
+        assertEquals(Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
     }
 
     String last(String word) {

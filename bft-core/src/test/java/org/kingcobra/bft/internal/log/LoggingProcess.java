@@ -33,7 +33,7 @@ public final class LoggingProcess {
         ReplicaLog.Opened opened = open(storage, random.nextLong());
         ReplicaLog log = opened.log();
         if (opened.recovered().damage() == Recovered.Damage.EMPTY) {
-            log.beginLife(FirstBoot.FIRST_LIFE, Durability.DURABLE);
+            log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE);
         }
         long sequence = lastOf(opened.recovered());
         System.out.println(sequence);

@@ -121,7 +121,7 @@ class ReplicaLogProperties {
     }
 
     private void begin() {
-        assertEquals(Outcome.WRITTEN, log.beginLife(FirstBoot.FIRST_LIFE, Durability.DURABLE));
+        assertEquals(Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
         syncAll();
     }
 
@@ -199,7 +199,7 @@ class ReplicaLogProperties {
                 .toList();
     }
 
-    /** All that are behind the checkpoint for which it says that it was cut, one that there was, and no lower stop than the newest. */
+    /** All that are after the checkpoint for which it says that it was cut, one that there was, and no lower stop than the newest. */
     private boolean holdsAll(Recovered recovered, List<LogRecord> expected) {
         List<LogRecord> found = recovered.records();
         long cut = recovered.cut().sequence();

@@ -28,7 +28,7 @@ import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 class ReplicaLogTest extends LogScene {
     @Test
-    void anEmptyDiskHoldsNoLogAndTakesNoRecordBeforeALife() {
+    void anEmptyDiskHoldsNoLogAndTakesNoRecordBeforeAnIncarnation() {
         assertEquals(Damage.EMPTY, recover().damage());
         assertThrows(BrokenInvariantError.class, () -> log.append(wrote(1)));
     }
@@ -41,7 +41,7 @@ class ReplicaLogTest extends LogScene {
         Recovered recovered = recover();
         assertEquals(entries, recovered.records());
         assertEquals(Damage.NOTHING, recovered.damage());
-        assertEquals(Optional.of(new LoggedIncarnation(FirstBoot.FIRST_LIFE, true)), recovered.life());
+        assertEquals(Optional.of(new LoggedIncarnation(FirstBoot.FIRST_INCARNATION, true)), recovered.incarnation());
     }
 
     @Test
@@ -169,23 +169,23 @@ class ReplicaLogTest extends LogScene {
     }
 
     @Test
-    void damageStaysUntilANewLifeIsOnDisk() {
+    void damageStaysUntilANewIncarnationIsOnDisk() {
         live();
         append(wrote(1), stopped(3));
         syncAll();
         storage.truncate(last(LogFiles.SEGMENT), 10);
         assertEquals(Damage.DAMAGED, recover().damage());
         assertEquals(Damage.DAMAGED, recover().damage());
-        ByteString nonce = ByteString.copyFromUtf8("second life");
-        assertEquals(Outcome.WRITTEN, log.beginLife(nonce, Durability.DURABLE));
+        ByteString nonce = ByteString.copyFromUtf8("second incarnation");
+        assertEquals(Outcome.WRITTEN, log.beginIncarnation(nonce, Durability.DURABLE));
         storage.crash(0);
         assertEquals(Damage.DAMAGED, recover().damage());
-        assertEquals(Outcome.WRITTEN, log.beginLife(nonce, Durability.DURABLE));
+        assertEquals(Outcome.WRITTEN, log.beginIncarnation(nonce, Durability.DURABLE));
         append(wrote(7));
         syncAll();
         Recovered recovered = recover();
         assertEquals(Damage.NOTHING, recovered.damage());
-        assertEquals(Optional.of(new LoggedIncarnation(nonce, true)), recovered.life());
+        assertEquals(Optional.of(new LoggedIncarnation(nonce, true)), recovered.incarnation());
         assertEquals(List.of(wrote(7)), recovered.records());
     }
 

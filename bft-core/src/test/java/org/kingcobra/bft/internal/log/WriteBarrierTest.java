@@ -48,7 +48,7 @@ class WriteBarrierTest {
     }
 
     private WriteBarrier started(Durability durability) {
-        WriteBarrier barrier = start(durability, Start.FIRST_LIFE);
+        WriteBarrier barrier = start(durability, Start.FIRST_INCARNATION);
         while (barrier.wantsSync()) {
             assertEquals(List.of(), sync(barrier));
         }
@@ -62,7 +62,7 @@ class WriteBarrierTest {
     }
 
     @Test
-    void aVoteLeavesOnceASyncThatBeganBehindItsRecordIsConfirmed() {
+    void aVoteLeavesOnceASyncThatBeganAfterItsRecordIsConfirmed() {
         WriteBarrier barrier = started(Durability.DURABLE);
         assertEquals(List.of(), barrier.offer(List.of(WROTE, WRITE)));
         assertTrue(barrier.needsSync());
@@ -88,7 +88,7 @@ class WriteBarrierTest {
     }
 
     @Test
-    void whereTheDiskIsBehindACheckpointDoesNotWaitForIt() {
+    void whereTheDiskIsAfterACheckpointDoesNotWaitForIt() {
         WriteBarrier hasty = started(Durability.ASYNC);
         assertEquals(List.of(DELIVER, CHECKPOINT), hasty.offer(List.of(DECIDED, DELIVER, CHECKPOINT)));
     }
@@ -159,7 +159,7 @@ class WriteBarrierTest {
 
     @Test
     void inAsyncModeVotesDoNotWaitButTheTokenIsGoneBeforeTheFirst() {
-        WriteBarrier barrier = start(Durability.ASYNC, Start.FIRST_LIFE);
+        WriteBarrier barrier = start(Durability.ASYNC, Start.FIRST_INCARNATION);
         assertEquals(List.of(), barrier.offer(List.of(WROTE, WRITE)));
         while (barrier.needsSync()) {
             assertTrue(storage.files().contains(FirstBoot.TOKEN) || barrier.isStuck() || barrier.needsSync());
@@ -215,7 +215,7 @@ class WriteBarrierTest {
 
     @Test
     void aLogThatWasBegunAndNotWrittenIsNotBelievedByALaterStart() {
-        start(Durability.DURABLE, Start.FIRST_LIFE);
+        start(Durability.DURABLE, Start.FIRST_INCARNATION);
         storage.crash(100);
         storage.append(FirstBoot.TOKEN, ByteString.EMPTY);
         WriteBarrier barrier = started(Durability.MEMORY);
@@ -240,13 +240,13 @@ class WriteBarrierTest {
             for (int syncs = 0; syncs < 2; syncs++) {
                 storage.files().forEach(storage::delete);
                 setUp();
-                WriteBarrier barrier = start(Durability.DURABLE, Start.FIRST_LIFE);
+                WriteBarrier barrier = start(Durability.DURABLE, Start.FIRST_INCARNATION);
                 for (int i = 0; i < syncs; i++) {
                     assertEquals(List.of(), sync(barrier));
                 }
                 storage.crash(percent);
                 boolean hasToken = storage.files().contains(FirstBoot.TOKEN);
-                start(Durability.DURABLE, hasToken ? Start.FIRST_LIFE : Start.CONTINUED);
+                start(Durability.DURABLE, hasToken ? Start.FIRST_INCARNATION : Start.CONTINUED);
             }
         }
     }
@@ -268,19 +268,19 @@ class WriteBarrierTest {
         storage.hasRoomFor(0);
         start(Durability.DURABLE, Start.REFUSED);
         storage.hasRoomFor(Long.MAX_VALUE);
-        start(Durability.DURABLE, Start.FIRST_LIFE);
+        start(Durability.DURABLE, Start.FIRST_INCARNATION);
     }
 
     @Test
-    void anAmnesiacBeginsALifeOfItsOwnAndIsInItAfterARestart() {
+    void anAmnesiacBeginsAnIncarnationOfItsOwnAndIsInItAfterARestart() {
         storage.delete(FirstBoot.TOKEN);
         ReplicaLog.Opened opened = open();
         assertEquals(Start.AMNESIAC, FirstBoot.start(storage, opened, Durability.DURABLE));
         ByteString nonce = ByteString.copyFromUtf8("nonce");
-        assertEquals(Outcome.WRITTEN, opened.log().beginLife(nonce, Durability.DURABLE));
+        assertEquals(Outcome.WRITTEN, opened.log().beginIncarnation(nonce, Durability.DURABLE));
         sync(new WriteBarrier(opened.log(), Durability.DURABLE));
         ReplicaLog.Opened again = open();
         assertEquals(Start.CONTINUED, FirstBoot.start(storage, again, Durability.DURABLE));
-        assertEquals(nonce, again.recovered().life().orElseThrow().nonce());
+        assertEquals(nonce, again.recovered().incarnation().orElseThrow().nonce());
     }
 }

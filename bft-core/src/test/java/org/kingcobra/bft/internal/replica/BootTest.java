@@ -231,7 +231,7 @@ class BootTest {
     private ReplicaLog begun() {
         seat.disk.delete("first-boot");
         ReplicaLog log = ReplicaLog.open(seat.disk, seat.log()).log();
-        assertEquals(Storage.Outcome.WRITTEN, log.beginLife(FirstBoot.FIRST_LIFE, Durability.DURABLE));
+        assertEquals(Storage.Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
         return log;
     }
 
