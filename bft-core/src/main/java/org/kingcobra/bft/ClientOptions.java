@@ -7,7 +7,8 @@ import org.kingcobra.bft.model.Limits;
 /**
  * How a client gathers operations into signed envelopes and how long it waits.
  *
- * @param envelopesInFlight further operations wait, and gather, while so many envelopes are unanswered
+ * @param envelopesInFlight further operations wait, and gather, while so many envelopes are unanswered. While a
+ *     client sends full envelopes, they also gather after one partial envelope
  * @param envelopeOperations an envelope with so many operations is full
  * @param envelopeBytes an envelope with so many bytes of payload is full
  * @param lingerMicros how long a first operation waits for others before its envelope leaves; 0 to leave at once

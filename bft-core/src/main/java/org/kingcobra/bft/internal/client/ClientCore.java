@@ -84,6 +84,11 @@ public final class ClientCore<C> {
     /** Whether the group has forgotten this client: it goes on with a fresh number once nothing is in flight. */
     private boolean forgotten;
 
+    /** Positive if one of the last envelopes was full: how many partial ones may follow until that is forgotten. */
+    private int bulkEnvelopesLeft;
+
+    private long lastPartial;
+
     /** @param firstNumber higher than any operation number that the identity has used in this group */
     public ClientCore(ClientIo<C> io, Settings settings, Identity identity, long firstNumber) {
         this.io = io;
@@ -147,7 +152,20 @@ public final class ClientCore<C> {
 
     /** Whether a {@link #flush} may send something. */
     public boolean canSend() {
-        return !queue.isEmpty() && sent.inFlight() < (forgotten ? 1 : backoff.window());
+        return !queue.isEmpty()
+                && sent.inFlight() < (forgotten ? 1 : backoff.window())
+                && (queue.isFull() || !shouldGather());
+    }
+
+    /**
+     * A client that fills envelopes keeps one partial envelope in flight at most (Minshall's variant of Nagle's rule).
+     * Otherwise a burst of answers would refill the window with envelopes of one operation, each with its signature.
+     */
+    private boolean shouldGather() {
+        return bulkEnvelopesLeft > 0
+                && sent.awaited(lastPartial)
+                        .filter(envelope -> !envelope.isOverdue())
+                        .isPresent();
     }
 
     /** The lowest operation that is unanswered, and since when it is. */
@@ -168,10 +186,13 @@ public final class ClientCore<C> {
     public void flush(long nowMicros) {
         while (canSend()) {
             long first = nextNumberToSend();
+            boolean isFull = queue.isFull();
             List<Asked<C>> operations = queue.take(sent.floor(first));
             if (operations.isEmpty()) {
                 return;
             }
+            bulkEnvelopesLeft = isFull ? settings.envelopesInFlight() : Math.max(0, bulkEnvelopesLeft - 1);
+            lastPartial = isFull ? lastPartial : first;
             send(first, operations, nowMicros);
         }
     }

@@ -332,12 +332,17 @@ public final class ReplyCollector {
             return false;
         }
 
-        /** Whether all tell of one batch, and the same of it. */
+        /** Whether all answers that name a batch name the same one, and agree on it. */
         boolean areAtOnePosition() {
+            Position common = null;
             for (List<ReplicaAnswer> own : byReplica.values()) {
-                if (!own.isEmpty()) {
-                    Position first = own.get(0).position;
-                    return countSenders(answer -> !answer.position.equals(first)) == 0;
+                for (ReplicaAnswer answer : own) {
+                    if (answer.sequence() != SignedReplies.NO_BATCH) {
+                        if (common != null && !common.equals(answer.position)) {
+                            return false;
+                        }
+                        common = answer.position;
+                    }
                 }
             }
             return true;

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -67,6 +69,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     private final Set<ReplySink> subscriptions = ConcurrentHashMap.newKeySet();
     private final PayloadLimit payloadLimit;
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final AtomicBoolean isTimerSet = new AtomicBoolean();
     private volatile boolean closed;
 
     EmbeddedGroup(
@@ -82,14 +85,26 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
                 Math.min(Limits.ENVELOPE_BYTES_MAX, options.settings().envelopeBytesMax()));
         this.firstNumber = Limits.operationAfterRestart(executed());
         clocks = new ReplicaClocks(this, replicas, options);
-        workers.every(this::onTimer, TIMER_MILLIS);
-        workers.every(
-                () -> clocks.onTimer(System.nanoTime()), TIMER_MILLIS); // may block: the program reads its clock there
+        replicas.forEach(replica -> replica.onStop(this::setTimer));
+        clocks.runOn(workers);
+    }
+
+    /** The timer runs only while an envelope is in flight or a stop is unreported, so an idle group sleeps. */
+    private void setTimer() {
+        if (!isTimerSet.get() && !isTimerSet.getAndSet(true)) {
+            workers.later(this::onTimer, TimeUnit.MILLISECONDS.toNanos(TIMER_MILLIS));
+        }
     }
 
     private void onTimer() {
-        long now = System.nanoTime();
-        clients.values().forEach(client -> Workers.guarded(() -> client.onTimer(now)));
+        isTimerSet.set(false);
+
+        clients.values()
+                .forEach(client -> Workers.guarded(() -> {
+                    if (client.onTimer(System.nanoTime())) {
+                        setTimer();
+                    }
+                }));
         noticeStops();
     }
 
@@ -213,6 +228,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
 
     @Override
     public void submitToAll(ByteString envelope) {
+        setTimer();
         engine.submit(envelope);
     }
 

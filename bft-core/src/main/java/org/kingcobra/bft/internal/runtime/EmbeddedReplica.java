@@ -48,6 +48,7 @@ abstract class EmbeddedReplica {
     /** Why it stopped; empty while it runs. */
     private volatile String stopReason = "";
 
+    private volatile Runnable stopListener = () -> {};
     private volatile boolean worked;
     private volatile long executed;
     private volatile @Nullable GroupClient client;
@@ -126,7 +127,13 @@ abstract class EmbeddedReplica {
         synchronized (replies) {
             stopReason = isRunning() ? reason : stopReason;
         }
+        stopListener.run();
         end();
+    }
+
+    /** The listener must not block. */
+    final void onStop(Runnable listener) {
+        stopListener = listener;
     }
 
     /** It runs again. */

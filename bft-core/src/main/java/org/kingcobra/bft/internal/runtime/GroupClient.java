@@ -349,9 +349,10 @@ final class GroupClient implements Client, ReplySink {
         }));
     }
 
-    /** Sends again what is unanswered, and gives up on what waited too long. Called by the group's timer. */
-    void onTimer(long nowNanos) {
+    /** Resends and gives up what is due. Returns whether it still awaits anything. Called by the group's timer. */
+    boolean onTimer(long nowNanos) {
         act(() -> core.tick(TimeUnit.NANOSECONDS.toMicros(nowNanos)));
+        return actAndGet(core::nextWakeMicros) != Long.MAX_VALUE;
     }
 
     @Override

@@ -23,6 +23,8 @@ final class ReplicaClocks {
     /** An idle group reads its clocks this many periods apart. */
     static final int IDLE_PERIODS = 10;
 
+    private static final long TIMER_MILLIS_MIN = 50;
+
     private final List<? extends EmbeddedReplica> replicas;
     private final LongSupplier clock;
     private final long periodNanos;
@@ -53,6 +55,15 @@ final class ReplicaClocks {
         if (worked || nowNanos - lastToldNanos >= periodNanos * IDLE_PERIODS) {
             lastToldNanos = nowNanos;
             tellNowUnlessClosed();
+        }
+    }
+
+    /** Starts the timer, unless the clock is manual. It may block, because it reads the program's clock. */
+    void runOn(Workers workers) {
+        if (periodNanos > 0) {
+            workers.every(
+                    () -> onTimer(System.nanoTime()),
+                    Math.max(TIMER_MILLIS_MIN, TimeUnit.NANOSECONDS.toMillis(periodNanos)));
         }
     }
 

@@ -69,6 +69,19 @@ class GroupClientTest {
         assertEquals(2, third.floor());
     }
 
+    @Test
+    void aClientThatFillsEnvelopesKeepsOnePartialEnvelopeInFlight() {
+        GroupClient client = client(OPTIONS);
+        submit(client, 6);
+        answer(client, 1, "a");
+        answer(client, 2, "b");
+        answer(client, 3, results(4));
+        submit(client, 6);
+        assertEquals(List.of(1, 1, 4, 1, 4), sizes());
+        answer(client, 7, "c");
+        assertEquals(List.of(1, 1, 4, 1, 4, 1), sizes());
+    }
+
     private List<Long> numbers() {
         return group.envelopes().stream().map(Envelope::firstOperation).toList();
     }
