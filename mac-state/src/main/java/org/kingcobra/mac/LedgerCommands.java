@@ -2,6 +2,7 @@ package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.ClientId;
@@ -21,6 +22,10 @@ import org.kingcobra.mac.wire.Transfer;
 
 /** The payloads of the ledger's commands; {@link MacClient} sends them for you. */
 public final class LedgerCommands {
+    // as varints
+    private static final int INT_BYTES_MAX = 5;
+    private static final int LONG_BYTES_MAX = 10;
+
     private LedgerCommands() {}
 
     /**
@@ -44,30 +49,62 @@ public final class LedgerCommands {
 
     /** All spends or none. */
     public static ByteString transfer(List<Spend> spends) {
-        return encode(LedgerCommand.newBuilder().setTransfer(columns(spends)));
+        return columns(LedgerCommand.TRANSFER_FIELD_NUMBER, spends, ByteString.EMPTY);
     }
 
     /** Each spend for itself. */
     public static ByteString transferBatch(List<Spend> spends) {
-        return encode(LedgerCommand.newBuilder().setTransferBatch(columns(spends)));
+        return columns(LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER, spends, ByteString.EMPTY);
     }
 
-    private static Transfer columns(List<Spend> spends) {
+    /** The bytes that the generated code would write, in one pass and without a list that grows. */
+    private static ByteString columns(int command, List<Spend> spends, ByteString lastFields) {
         KeyNumbers numbers = new KeyNumbers();
-        Transfer.Builder columns = Transfer.newBuilder();
+        Transfer.Builder table = Transfer.newBuilder();
+        byte[] coins = new byte[Math.multiplyExact(LONG_BYTES_MAX, spends.size())];
+        byte[] hops = new byte[INT_BYTES_MAX * spends.size()];
+        byte[] receivers = new byte[INT_BYTES_MAX * spends.size()];
+        int coinsEnd = 0;
+        int hopsEnd = 0;
+        int receiversEnd = 0;
         for (Spend spend : spends) {
-            columns.addCoins(spend.coin().serial()).addHops(spend.hop());
             int number = numbers.get(spend.receiver());
             if (number == 0) {
                 number = numbers.add(spend.receiver());
-                columns.addReceiverTable(spend.receiver().key());
+                table.addReceiverTable(spend.receiver().key());
             }
-            columns.addReceivers(number - 1);
+            coinsEnd = putVarint(coins, coinsEnd, spend.coin().serial());
+            hopsEnd = putVarint(hops, hopsEnd, spend.hop());
+            receiversEnd = putVarint(receivers, receiversEnd, number - 1);
         }
-        if (columns.getReceiverTableCount() == 1) {
-            columns.clearReceivers().addReceivers(0); // one for all
+        boolean isOneForAll = table.getReceiverTableCount() == 1;
+        ByteString body = packed(Transfer.COINS_FIELD_NUMBER, coins, coinsEnd)
+                .concat(packed(Transfer.HOPS_FIELD_NUMBER, hops, hopsEnd))
+                .concat(packed(Transfer.RECEIVERS_FIELD_NUMBER, receivers, isOneForAll ? 1 : receiversEnd))
+                .concat(table.build().toByteString())
+                .concat(lastFields);
+        return UnsafeByteOperations.unsafeWrap(field(command, body).toByteArray());
+    }
+
+    private static ByteString packed(int field, byte[] varints, int end) {
+        return end == 0 ? ByteString.EMPTY : field(field, UnsafeByteOperations.unsafeWrap(varints, 0, end));
+    }
+
+    private static ByteString field(int number, ByteString content) {
+        byte[] head = new byte[2 * INT_BYTES_MAX];
+        int end = putVarint(head, putVarint(head, 0, SpendColumns.tag(number)), content.size());
+        return UnsafeByteOperations.unsafeWrap(head, 0, end).concat(content);
+    }
+
+    private static int putVarint(byte[] to, int start, long number) {
+        int at = start;
+        long rest = number;
+        while (rest >>> 7 != 0) {
+            to[at++] = (byte) (rest | 0x80);
+            rest >>>= 7;
         }
-        return columns.build();
+        to[at] = (byte) rest;
+        return at + 1;
     }
 
     /** What a payment that was made here spends. */
@@ -89,14 +126,10 @@ public final class LedgerCommands {
 
     /** Puts coins into escrow for a payee; the spends must all name them. */
     public static ByteString hold(List<Spend> spends, long deadlineMicros) {
-        Transfer columns = columns(spends);
-        return encode(LedgerCommand.newBuilder()
-                .setHold(Hold.newBuilder()
-                        .addAllCoins(columns.getCoinsList())
-                        .addAllHops(columns.getHopsList())
-                        .addAllReceivers(columns.getReceiversList())
-                        .addAllReceiverTable(columns.getReceiverTableList())
-                        .setDeadlineMicros(deadlineMicros)));
+        return columns(
+                LedgerCommand.HOLD_FIELD_NUMBER,
+                spends,
+                Hold.newBuilder().setDeadlineMicros(deadlineMicros).build().toByteString());
     }
 
     public static ByteString release(EscrowId id) {

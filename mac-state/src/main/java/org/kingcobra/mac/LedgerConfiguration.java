@@ -19,7 +19,7 @@ import org.kingcobra.mac.wire.ConfigurationState;
  */
 public record LedgerConfiguration(ClientId mint, long supplyCap, List<Long> denominations, Budget budget) {
     /**
-     * What holders may leave in the replicas' memory. Each move of a coin leaves a hop of 32 bytes there for ever, so a coin may move
+     * What holders may leave in the replicas' memory. Each move of a coin leaves a hop of up to 32 bytes there for ever, so a coin may move
      * only so often in each period: the holder of k coins leaves at most k times that many hops. Periods begin at multiples of their
      * length.
      *

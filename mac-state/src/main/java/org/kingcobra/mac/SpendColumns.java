@@ -45,7 +45,7 @@ final class SpendColumns {
 
     private long deadlineMicros;
 
-    private static int tag(int field) {
+    static int tag(int field) {
         return field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     }
 

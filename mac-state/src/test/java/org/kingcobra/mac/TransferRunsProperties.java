@@ -3,16 +3,19 @@ package org.kingcobra.mac;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.ledger.CoinRun;
+import org.kingcobra.mac.wire.LedgerCommand;
 
 class TransferRunsProperties {
     private static final int COINS = 700;
@@ -34,6 +37,31 @@ class TransferRunsProperties {
     @Property(tries = 10, shrinking = ShrinkingMode.OFF)
     void runsGiveTheRepliesAndTheStateOfSingleTransfers(@ForAll long seed) {
         new TransferRunsProperties().play(new Random(seed));
+    }
+
+    @Property(tries = 200)
+    void columnsAreWrittenAndReadAsTheGeneratedCodeDoes(@ForAll long seed) throws InvalidProtocolBufferException {
+        Random random = new Random(seed);
+        int people = 1 + random.nextInt(1 << random.nextInt(9));
+        List<Spend> spends = Stream.generate(() -> new Spend(
+                        new CoinId(1 + (random.nextInt(1 << 30) >> random.nextInt(30))),
+                        random.nextInt(Integer.MAX_VALUE) >> random.nextInt(31),
+                        PEOPLE.get(random.nextInt(people))))
+                .limit(1L + random.nextInt(300))
+                .toList();
+        ByteString command = LedgerCommands.transferBatch(spends);
+        assertEquals(LedgerCommand.parseFrom(command).toByteString(), command);
+        assertEquals(spends, LedgerCommands.spends(command));
+        SpendColumns read = new SpendColumns();
+        read.read(Framed.read(command).body(), SpendColumns.Shape.RECEIVERS);
+        assertEquals(
+                spends,
+                IntStream.range(0, read.count())
+                        .mapToObj(i -> new Spend(
+                                new CoinId(read.coin(i)),
+                                read.hop(i),
+                                read.table().get(read.receiver(i))))
+                        .toList());
     }
 
     private void play(Random random) {

@@ -19,7 +19,7 @@ import org.kingcobra.bft.model.Digest;
  */
 final class ColumnPages {
     /** One in so many versions of a page is copied. This bounds what an old version keeps alive and takes to read. */
-    private static final int CHAIN_VERSIONS_MAX = 16;
+    private static final int CHAIN_VERSIONS_MAX = 32;
 
     private static final int INITIAL_UNDO_BYTES = 64;
     private static final byte[] EMPTY = {};

@@ -18,8 +18,8 @@ import org.kingcobra.bft.state.StateImage;
 
 /** This replica's states at checkpoints that are not stable yet. */
 final class CheckpointStates {
-    /** For each page that is digested at a time, so many bytes of a chunk: 64 pages of the usual size, some 3 ms. */
-    private static final int CHUNK_BYTES_A_PAGE = 1024;
+    /** For each page that is digested at a time, so many bytes of a chunk: 16 pages of the usual size, some 1 ms. */
+    private static final int CHUNK_BYTES_A_PAGE = 4096;
 
     /** What is to be signed of a state. */
     record Reached(long sequence, Digest digest, StateImage state, List<Page> index) {}
