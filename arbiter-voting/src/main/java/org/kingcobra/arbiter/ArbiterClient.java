@@ -93,7 +93,7 @@ public final class ArbiterClient {
         return read(ArbiterCommands.readVerdict(id), ArbiterStatus.VERDICT_UNKNOWN, ArbiterCodecs.VERDICT);
     }
 
-    /** Hears verdicts as they fall. */
+    /** Subscribes to verdicts. */
     public Client.Subscription onVerdict(Consumer<Verdict> listener) {
         return client.subscribe(
                 ArbiterService.VERDICTS_TOPIC,

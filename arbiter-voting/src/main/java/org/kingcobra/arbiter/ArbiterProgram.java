@@ -9,8 +9,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * An arbiter as a program: for an open case, the command that she sends next. Pure, and the same answer however often it is
- * asked: nonces and salts are derived from her secret and the case, so that she forgets nothing by crashing.
+ * An arbiter as a program: for an open case, the command to send next. Pure, and the same answer however often it is
+ * asked: nonces and salts are derived from the secret and the case, so a crash loses nothing.
  *
  * @param secret at least {@link Seals#SECRET_BYTES} bytes that nobody else knows
  */
@@ -26,21 +26,21 @@ public record ArbiterProgram(ClientId self, ByteString secret, Strategy strategy
                 secret.size());
     }
 
-    /** How she votes on a file; must give the same vote whenever asked about the same file. */
+    /** How an arbiter votes on a file; must give the same vote whenever asked about the same file. */
     public interface Strategy {
         ArbiterVote vote(CaseFile file);
 
         /** Follows the evidence: see {@link HonestStrategy}. */
         Strategy HONEST = new HonestStrategy();
 
-        /** Convicts whoever comes. */
+        /** Convicts everybody. */
         Strategy ALWAYS_GUILTY = file -> ArbiterVote.GUILTY;
 
-        /** Acquits whoever comes. */
+        /** Acquits everybody. */
         Strategy ALWAYS_INNOCENT = file -> ArbiterVote.INNOCENT;
     }
 
-    /** The payload of her next command to the arbiters' service; nothing where nothing is asked of her. */
+    /** The payload of the arbiter's next command; empty if none is due. */
     public Optional<ByteString> next(OpenCase open) {
         if (open.file().isParty(self)) {
             return Optional.empty();

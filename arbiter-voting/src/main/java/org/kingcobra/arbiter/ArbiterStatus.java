@@ -11,7 +11,7 @@ import org.kingcobra.bft.Statuses;
 public enum ArbiterStatus implements Status {
     /** Only the configured authority keeps the roll. */
     NOT_THE_AUTHORITY(500),
-    /** She is on the roll. */
+    /** The arbiter is on the roll. */
     ALREADY_ENROLLED(501),
     /** The roll holds {@link ArbiterState#ROLL_MAX} arbiters. */
     ROLL_IS_FULL(502),

@@ -41,7 +41,7 @@ public final class DisputedCoins {
         return parts.matches() ? coin(parts.group(1)) : Optional.empty();
     }
 
-    /** Not by the accused: she could name a coin with a gap in its trail to be acquitted. */
+    /** Not by the accused, who could name a coin with a gap in its trail to be acquitted. */
     private static Stream<CoinId> named(CaseFile file) {
         return file.exhibits().stream()
                 .filter(exhibit -> exhibit.kind().equals(KIND))

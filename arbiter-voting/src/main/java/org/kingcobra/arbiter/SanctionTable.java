@@ -21,7 +21,7 @@ import org.kingcobra.bft.EvidenceClass;
  * <tr><td>any</td><td>any</td><td>otherwise</td><td></td><td></td></tr>
  * </table>
  *
- * <p>A strike-off concerns whoever is on the roll. Statistics never lead to a sanction but through a panel, and never cost money;
+ * <p>A strike-off concerns only arbiters on the roll. Statistics never lead to a sanction but through a panel, and never cost money;
  * a faulty replica is repaired by others, and neither fined nor evicted here.
  */
 final class SanctionTable {

@@ -19,7 +19,7 @@ public final class SensorProofVerifier implements EvidenceVerifier {
         this.signatures = signatures;
     }
 
-    /** One subject a channel, however many rounds: a sensor that lies in all of them is convicted once. */
+    /** One subject a channel, however many rounds: a sensor that is faulty in all of them is convicted once. */
     static Subject subject(String channel) {
         return Subject.of("readings in channel", channel);
     }

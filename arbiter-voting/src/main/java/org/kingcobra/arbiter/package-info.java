@@ -4,13 +4,13 @@
  *
  * <p><b>The lottery and its bias.</b> When a case is closed for evidence, arbiters commit to random contributions and then
  * reveal them; the seed of the draw hashes the case and all revealed contributions. One honest contribution makes the seed
- * unknown to everybody until it is revealed. Whoever reveals last knows the seed with and without her own contribution and may
- * withhold it: one withholder chooses between two panels (one bit), k withholders among at most 2^k. She pays with her place:
+ * unknown to everybody until it is revealed. The last arbiter to reveal knows the seed with and without their own contribution and may
+ * withhold it: one withholder chooses between two panels (one bit), k withholders among at most 2^k. A withholder loses their place:
  * who does not reveal is not drawn. Withholding cannot keep a panel from deciding: with fewer than 3g+1 contributions all who
  * revealed are seated, and the empty seats count as silent votes, of which g are tolerated.
  *
  * <p><b>Seals.</b> A commitment hashes the case, the arbiter's key and what it hides, so that a copied one cannot be opened by
- * whoever copied it.
+ * anybody who copied it.
  *
  * <p><b>Tolerance.</b> With at most g corrupt arbiters on the roll, whatever they do, a panel convicts nobody whom the honest do
  * not convict, and finds what the honest agree on, provided that the honest who are no party number at least 2g+1.

@@ -232,7 +232,7 @@ final class Decoder {
         }
     }
 
-    /** A command that was decoded: all that can be wrong with its bytes is behind it. */
+    /** A command that was decoded: its bytes have passed all checks. */
     @FunctionalInterface
     interface Step {
         Reply run(Call call);

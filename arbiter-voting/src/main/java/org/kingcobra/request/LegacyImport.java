@@ -10,10 +10,10 @@ import java.util.Optional;
 
 /**
  * What a file of the old persisted queue contains: fixed records of 256 bytes, text up to the first NUL and whatever was in
- * memory behind it. The rest is never copied. Each request and each reply of an id is applied once, at its first record; every other one is reported.
+ * memory after it. The rest is never copied. Each request and each reply of an id is applied once, at its first record; every other one is reported.
  *
  * @param applied the first message of each id, in order of the file
- * @param garbageTails records with something behind the NUL
+ * @param garbageTails records with something after the NUL
  */
 public record LegacyImport(
         int records,

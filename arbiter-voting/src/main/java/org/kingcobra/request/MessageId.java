@@ -23,7 +23,7 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{8})-([0-9a-f]{12})-([0-9a-f]{11})");
     private static final long VERSION_7 = 7L << 12;
     private static final long VARIANT_RFC_9562 = 2L << 62;
-    /** Of the counter's 42 bits, 12 stand before the variant and 30 behind it. */
+    /** Of the counter's 42 bits, 12 stand before the variant and 30 after it. */
     private static final int LOW_COUNTER_BITS = 30;
 
     private static final long LOW_COUNTER_MASK = (1L << LOW_COUNTER_BITS) - 1;

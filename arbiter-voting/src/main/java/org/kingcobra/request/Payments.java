@@ -15,7 +15,7 @@ import org.kingcobra.mac.LedgerStatus;
 
 /**
  * The price of a request, in escrow while the request is open. The ledger's deadline is the request's, so that the money comes
- * back whoever of the two notices first. What is free has no escrow.
+ * back whichever of the two notices first. What is free has no escrow.
  */
 final class Payments {
     private static final int NAME_BYTES = ClientId.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES;
@@ -70,7 +70,7 @@ final class Payments {
         return refusal(MarketStatus.PAYMENT_NOT_RELEASED, released);
     }
 
-    /** Gives the buyer her money back. */
+    /** Gives the buyer their money back. */
     static void refund(Call call, RequestId id, RequestTerms terms) {
         if (terms.price() > 0) {
             LedgerStatus refunded = call.context().service(Ledger.class).refund(escrow(id));

@@ -7,7 +7,7 @@ import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Somebody says that a participant did her wrong: testimony, whatever is attached. If a request is named, the two are its buyer
+ * Somebody says that a participant wronged them: testimony, whatever is attached. If a request is named, the two are its buyer
  * and its provider, and it is the complainant's first report of it.
  */
 public record ProblemReported(

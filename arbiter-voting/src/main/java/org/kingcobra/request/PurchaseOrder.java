@@ -13,10 +13,10 @@ import org.kingcobra.request.wire.PublishRequest;
 /**
  * What a buyer asks for and pays.
  *
- * @param provider the one she chose, or any competent one
- * @param price the quote she accepts
- * @param coins hers, worth the price exactly
- * @param timeFrameMicros how long she waits; 0 is as long as the offer says
+ * @param provider the one the buyer chose, or any competent one
+ * @param price the quote the buyer accepts
+ * @param coins the buyer's, worth the price exactly
+ * @param timeFrameMicros how long the buyer waits; 0 is as long as the offer says
  */
 public record PurchaseOrder(
         MessageId message,

@@ -177,7 +177,7 @@ final class Queues {
         claimsOfClients.giveBack(lease.claimant(), 1);
     }
 
-    /** An item in somebody's hands until she acknowledges it or a moment of agreed time comes. */
+    /** An item in somebody's hands until they acknowledge it or a moment of agreed time comes. */
     record Lease(QueueItem item, ClientId claimant, long untilMicros) {
         static final Codec<Lease> CODEC = Codec.message(
                 ClaimState.parser(),

@@ -4,7 +4,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.request.wire.RequestKey;
 
-/** One service request, for ever: a buyer and a message id of hers. Nobody can take another's id, since she signs her own. */
+/** One service request, for ever: a buyer and one of their message ids. Nobody can take another's id, since buyers sign their own. */
 public record RequestId(ClientId buyer, MessageId message) implements Comparable<RequestId> {
     static final Codec<RequestId> CODEC = Codec.message(RequestKey.parser(), Wire::key, Wire::request);
 

@@ -144,7 +144,7 @@ public final class RequestService implements Service {
         return market.registry().type(type);
     }
 
-    /** Nobody replied in time: the buyer has her money back. A silent provider and lost messages look the same. */
+    /** Nobody replied in time: the buyer has their money back. A silent provider and lost messages look the same. */
     public record RequestExpired(RequestId request, ClientId provider, long priceRefunded) implements DomainEvent {}
 
     /** The reply was accepted and paid, in the same command. */

@@ -6,7 +6,7 @@ import org.kingcobra.request.wire.RequestEntry.Progress;
 public enum RequestState {
     /** Published; the price is held in escrow. */
     OPEN(Progress.OPEN),
-    /** The provider's reply was accepted; she has the price. */
+    /** The provider's reply was accepted; the provider has the price. */
     REPLIED(Progress.REPLIED),
     /** Nobody replied in time; the buyer has the price back. */
     EXPIRED(Progress.EXPIRED);

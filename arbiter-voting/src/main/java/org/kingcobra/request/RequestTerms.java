@@ -6,7 +6,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What buyer and provider agreed to: the provider by her registered quote, the buyer by her request.
+ * What buyer and provider agreed to: the provider by their registered quote, the buyer by their request.
  *
  * @param price the quote, and what is held in escrow
  * @param deadlineMicros the moment of agreed time from which on no reply is accepted, and the price goes back

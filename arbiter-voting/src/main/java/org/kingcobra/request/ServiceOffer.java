@@ -6,11 +6,11 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.request.wire.Offer;
 
 /**
- * A service descriptor: what somebody offers, and the price she signed.
+ * A service descriptor: what somebody offers, and the price they signed.
  *
  * @param price in the ledger's unit of value
- * @param timeFrameMicros how long she may take; 0 is without a time frame
- * @param sinceSequence when she registered this quote
+ * @param timeFrameMicros how long the provider may take; 0 is without a time frame
+ * @param sinceSequence when the provider registered this quote
  * @param quote SHA-256 of the signed envelope that registered it
  */
 public record ServiceOffer(

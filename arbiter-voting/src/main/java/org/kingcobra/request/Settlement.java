@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 /**
  * How a request ended, if it has.
  *
- * @param priceCharged what the provider was paid: the price agreed if she replied, else 0
+ * @param priceCharged what the provider was paid: the price agreed after a reply, else 0
  * @param reply the goods
  */
 public record Settlement(RequestState state, long priceCharged, long atMicros, ByteString reply) {

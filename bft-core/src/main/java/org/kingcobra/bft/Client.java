@@ -16,11 +16,11 @@ import org.kingcobra.bft.model.Genesis;
 public interface Client extends AutoCloseable {
     ClientId id();
 
-    /** The group's id, {@link Genesis#groupId()}. An embedded group has a new one each time it starts. */
+    /** The group's id, {@link Genesis#groupId()}. A group in memory has a new one each time it starts. */
     Digest groupId();
 
     /**
-     * Asks for an operation. Operations asked for close together travel in one signed envelope. Returns at once, unless unanswered
+     * Submits an operation. Operations submitted close together travel in one signed envelope. Returns at once, unless unanswered
      * operations of the group's clients fill their share of the heap: then it waits for room, at most as long as for an answer.
      *
      * <p>The future completes on f+1 equal replies, or exceptionally with a {@link ClientException}, which says what may be concluded. It
@@ -76,8 +76,8 @@ public interface Client extends AutoCloseable {
     CompletableFuture<Reply> retry(OperationId operation);
 
     /**
-     * Hears the events of a topic from now on, in order; each was signed by f+1 replicas. The listener is called by one thread
-     * at a time and may block. Events that it has not taken yet have a share of the heap; what finds no room is left out, which shows in
+     * Subscribes to the events of a topic from now on, in order; each was signed by f+1 replicas. The listener is called by one thread
+     * at a time and may block. Events that it has not taken yet have a share of the heap; the rest is dropped, which leaves a gap in
      * their numbers.
      */
     Subscription subscribe(String topic, Consumer<TopicEvent> listener);

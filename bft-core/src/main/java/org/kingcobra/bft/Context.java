@@ -16,7 +16,7 @@ public interface Context {
         return 0;
     }
 
-    /** Tells services mounted above, in mount order, before the command ends. */
+    /** Notifies services mounted above, in mount order, before the command ends. */
     void emit(DomainEvent event);
 
     /** Pushes to the subscribers of a topic once the command has taken effect. */

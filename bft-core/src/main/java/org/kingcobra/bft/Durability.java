@@ -1,10 +1,10 @@
 package org.kingcobra.bft;
 
-/** What a replica's promises outlive (rule 10). */
+/** Which crashes a replica's votes survive (rule 10). */
 public enum Durability {
     /** A vote leaves when the disk holds it; a crash of all replicas at once loses nothing that was acknowledged. */
     DURABLE,
-    /** The disk is told, nobody waits for it: after a crash the replica has forgotten its votes, after a stop in good order it has not. */
+    /** Writes are not awaited. The replica is amnesiac after a crash, but not after a clean stop. */
     ASYNC,
     /** Nothing is written. */
     MEMORY

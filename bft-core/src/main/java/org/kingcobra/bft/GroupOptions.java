@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.Identity;
  *
  * @param engine the engine's name; empty takes {@code smart}, the library's own
  * @param clock microseconds since the epoch, as every replica of the group reads them
- * @param clockPeriodMillis how often replicas tell their clocks while there is work; 0 for never, only on request
+ * @param clockPeriodMillis how often replicas report their clocks while there is work; 0 for never, only on request
  * @param client what its clients do
  * @param nonce of the genesis; empty draws one
  * @param replicas their identities by seat; empty generates them
@@ -57,7 +57,7 @@ public record GroupOptions(
     }
 
     /**
-     * A group that lives in a folder: the first start makes it, each further one goes on with it. Whatever was acknowledged outlives the
+     * A group that lives in a folder: the first start makes it, each further one goes on with it. Acknowledged commands outlive the
      * end of all replicas at once ({@link Durability#DURABLE}).
      */
     public static GroupOptions in(Path folder) {
@@ -77,7 +77,7 @@ public record GroupOptions(
         return new GroupOptions(engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder);
     }
 
-    /** Replicas read this clock, and tell it only when {@link org.kingcobra.bft.ReplicaGroup#tellTime()} asks. */
+    /** Replicas read this clock, and report it only when {@link org.kingcobra.bft.ReplicaGroup#tellTime()} asks. */
     public GroupOptions withManualClock(LongSupplier newClock) {
         return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder);
     }

@@ -33,11 +33,11 @@ public enum HostStatus implements Status {
      * {@link Service}, always for a {@link StateMachine}, whose changes nobody can take back.
      */
     SERVICE_FAILED(10),
-    /** This life of the replica is a member already, or will be. */
+    /** This incarnation of the replica is a member already, or will be. */
     REJOINED_ALREADY(12),
     /** Another change of the membership has not taken effect yet: not executed, not remembered, its envelope waits on. */
     CHANGE_PENDING(13),
-    /** The seat began a new life too few sequences ago (docs/PROTOCOL.md, section 6). */
+    /** The seat began a new incarnation too few sequences ago (docs/PROTOCOL.md, section 6). */
     REJOINED_TOO_SOON(14),
     /** The service answers ordered commands only. */
     NOT_READABLE(15),

@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param index its place in the batch, from 0
  * @param payload for the service to decode
  * @param agreedTimeMicros the group's agreed time, microseconds since the epoch, never going back (docs/PROTOCOL.md,
- *     rule 12); 0 until f+1 replicas have told their clocks, which they have when a {@link ReplicaGroup} starts
+ *     rule 12); 0 until f+1 replicas have reported their clocks, which they have when a {@link ReplicaGroup} starts
  */
 public record Ordered(
         long sequence, int index, OperationId operation, ByteString payload, long agreedTimeMicros, Origin origin) {

@@ -24,18 +24,18 @@ public record ReplicaFault(
         Optional<Reply> accepted) {
     /** How much the signed answers prove to somebody who was not there. */
     public enum Kind {
-        /** They speak of one batch and differ: proof, wherever it is shown. */
+        /** The replies name one batch and differ: proof for anybody. */
         CONTRADICTS_ITS_BATCH,
         /**
-         * They speak of another batch, the replica left that one out, and it says that an operation came to something else: only
-         * who received them knows in which order, and that the operation is the same.
+         * The replica omitted a batch that others signed, and reports another result for the operation. Only
+         * the client knows the order of the replies, and that the operation is the same.
          */
         LEFT_OUT_A_BATCH,
         /** Bytes that are no answer, or a batch that cannot be: proof by itself, since no correct replica signs such a thing. */
         SIGNED_NONSENSE,
         /**
          * An answer to another client, to operations that were never asked for, or with another number of results than there were
-         * operations: only who asked knows what was asked, and where the answer went.
+         * operations: only the client knows what was asked, and where the answer went.
          */
         ANSWERED_SOMETHING_ELSE,
         /** Two votes for different batches at one place in the order: proof by itself. */

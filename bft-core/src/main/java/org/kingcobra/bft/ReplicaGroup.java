@@ -32,13 +32,13 @@ public interface ReplicaGroup extends AutoCloseable {
     StateImage snapshot(int replica);
 
     /**
-     * Hears of every replica that stops, for whichever reason, and of those that have stopped before. The listener may block, and may
+     * Reports every replica that stops, including those that stopped earlier. The listener may block, and may
      * close the group.
      */
     void onStop(Consumer<ReplicaStop> listener);
 
     /**
-     * Lets every running replica tell its clock now and waits until the group has agreed on a time. It has agreed on one when it starts.
+     * Lets every running replica report its clock now and waits until the group has agreed on a time. It has agreed on one when it starts.
      *
      * @throws GroupStoppedException if it has stopped
      * @throws java.util.concurrent.CancellationException if the thread is interrupted

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 
 /**
- * What a command came to.
+ * The result of a command.
  *
  * @param effective whether its effects stand; a refused command has none
  * @param status a {@link Status#code()}; 0 is done

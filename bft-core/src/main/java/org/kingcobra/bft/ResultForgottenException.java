@@ -1,6 +1,6 @@
 package org.kingcobra.bft;
 
-/** The operation was executed, but the group no longer keeps its result: this is known of it, and all that is. */
+/** The operation was executed, but the group no longer keeps its result. Only whether it took effect is known. */
 public final class ResultForgottenException extends ClientException {
     private final transient OperationId operation;
     private final boolean effective;

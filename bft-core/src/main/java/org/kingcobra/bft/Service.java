@@ -6,13 +6,13 @@ import org.kingcobra.bft.Context.DomainEvent;
 /**
  * A replicated service whose state lives in the {@link org.kingcobra.bft.state.StateSpace} that its {@link Mount} gave it:
  * snapshots, state roots and the undoing of refused commands follow from that. The rules of {@link StateMachine} hold, with one
- * difference: a command that is refused, or at which a service throws, leaves no trace in any space. What a service keeps elsewhere, in
- * a field or in a mutable value within a collection, nobody takes back: do not.
+ * difference: a command that is refused, or at which a service throws, leaves no trace in any space. Keep no state in
+ * a field or in a mutable value within a collection, because it cannot be undone.
  */
 public interface Service {
     /**
-     * Answers a question from the state as it is, outside the order: total, changes nothing (what it changes in its space is
-     * undone), knows no client and no time. A service that does not say otherwise is asked by ordered commands only.
+     * Answers {@link Client#read} from the current state. It must answer every query, and changes to its space are
+     * undone. It knows neither the client nor the time. By default a service refuses reads.
      */
     default Reply read(ByteString query) {
         return Reply.refused(HostStatus.NOT_READABLE);
@@ -22,7 +22,7 @@ public interface Service {
     Reply apply(Ordered command, Context context);
 
     /**
-     * Hears of an event that a service mounted below emitted. An answer that is not {@link Reply#effective()} refuses the
+     * Handles an event that a service mounted below emitted. An answer that is not {@link Reply#effective()} refuses the
      * whole command, and every service is as it was before.
      */
     default Reply on(DomainEvent event, Ordered cause, Context context) {

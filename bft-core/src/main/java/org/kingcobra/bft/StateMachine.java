@@ -19,7 +19,7 @@ public interface StateMachine {
     /** Executes one command. It must answer every payload, and not throw. */
     Reply apply(Ordered command);
 
-    /** Answers a question from the state as it is, outside the order; must change nothing. */
+    /** Answers {@link Client#read} from the current state. It must change nothing, or replicas diverge. */
     default Reply read(ByteString query) {
         return Reply.refused(HostStatus.NOT_READABLE);
     }

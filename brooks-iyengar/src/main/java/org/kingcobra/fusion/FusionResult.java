@@ -50,7 +50,7 @@ public sealed interface FusionResult {
         }
     }
 
-    /** Missing sensors and proven liars together exceed tau: nothing may be concluded about the others. */
+    /** Missing sensors and provably faulty ones together exceed tau: nothing may be concluded about the others. */
     record AssumptionViolated(List<Accused> provenFaulty, int missing, int tau) implements FusionResult {
         public AssumptionViolated {
             provenFaulty = List.copyOf(provenFaulty);

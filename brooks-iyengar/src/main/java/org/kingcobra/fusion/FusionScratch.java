@@ -246,7 +246,7 @@ public final class FusionScratch {
         return faultTolerantHi;
     }
 
-    /** Whether a reading meets no qualifying point: the exact test for a lie given tau. O(log tau). */
+    /** Whether a reading meets no qualifying point: the exact test for a false reading given tau. O(log tau). */
     public boolean isDisjointFromRegions(long lo, long hi) {
         return regions.isDisjoint(lo, hi);
     }

@@ -2,7 +2,7 @@ package org.kingcobra.fusion;
 
 /**
  * How often a sensor was disjoint from the regions lately, as an exponentially weighted mean whose age counts in
- * rounds. For display only: fed back into weights or tau, it would let liars frame the honest (FUSION 8).
+ * rounds. For display only: fed back into weights or tau, it would let faulty sensors frame the honest (FUSION 8).
  */
 public record Reputation(long disjointRateMicros) {
     /** A round's share in the mean is one in this many. */

@@ -3,7 +3,7 @@ package org.kingcobra.fusion;
 import java.util.Arrays;
 
 /**
- * The smallest values of a column in ascending order, in place and without allocation. Liars choose the columns, so
+ * The smallest values of a column in ascending order, in place and without allocation. Faulty sensors choose the columns, so
  * the cost is bounded in the worst case too.
  */
 final class TailSelection {

@@ -1,6 +1,6 @@
 /**
  * Brooks-Iyengar sensor fusion on closed intervals of scaled longs: guaranteed bounds, a named point estimate, and
- * classed evidence against sensors that lie. Pure functions and immutable values; the two caller-owned workspaces
+ * classed evidence against faulty sensors. Pure functions and immutable values; the two caller-owned workspaces
  * ({@link org.kingcobra.fusion.FusionScratch} and {@link org.kingcobra.fusion.FusionWindow}) are the only mutable
  * types. Imports {@code java.base} only, and of that no clock, thread, random source or file.
  *

@@ -10,13 +10,13 @@ public final class Jury {
 
     /**
      * The probability that more than half are right. Grows with the panel when an arbiter is right more often than not, and
-     * shrinks with it when she is not.
+     * shrinks with it when they are not.
      */
     public static Rational majorityIsRight(int arbiters, Rational competence) {
         return atLeast(Math.floorDiv(arbiters, 2) + 1, arbiters, competence);
     }
 
-    /** The probability that a panel finds guilty whoever is guilty: at least 2g+1 of 3g+1 are right. */
+    /** The probability that a panel convicts a guilty party: at least 2g+1 of 3g+1 are right. */
     public static Rational sensitivity(PanelSize panel, Rational competence) {
         return atLeast(panel.deciding(), panel.seats(), competence);
     }

@@ -3,7 +3,7 @@ package org.kingcobra.arbiter.tally;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * What became of somebody's complaints. Her credibility is the mean of the Beta distribution that starts out even: a newcomer
+ * What became of somebody's complaints. Their credibility is the mean of the Beta distribution that starts out even: a newcomer
  * is believed half-way, and every judged complaint moves that.
  */
 public record TrackRecord(long upheld, long dismissed) {
@@ -29,7 +29,7 @@ public record TrackRecord(long upheld, long dismissed) {
         return Rational.of(Math.addExact(upheld, 1), Math.addExact(Math.addExact(upheld, dismissed), 2));
     }
 
-    /** Three complaints or more were dismissed, and she is believed less than one time in four. */
+    /** Three complaints or more were dismissed, and the complainant is believed less than one time in four. */
     public boolean isHabituallyDismissed() {
         return dismissed >= DISMISSED_BEFORE_HABIT && credibility().compareTo(CREDIBILITY_OF_HABIT) < 0;
     }

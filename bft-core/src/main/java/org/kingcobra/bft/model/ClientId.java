@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who somebody is: her Ed25519 public key, 32 bytes. Everybody who can sign is one of these: participants, sensors, arbiters,
+ * Who somebody is: their Ed25519 public key, 32 bytes. Everybody who can sign is one of these: participants, sensors, arbiters,
  * mints and replicas alike. Ordered by unsigned bytes.
  */
 public record ClientId(ByteString key) implements Comparable<ClientId> {

@@ -3,7 +3,7 @@ package org.kingcobra.bft.model;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * How many replicas there are and how many of them may lie (M-INT-04). The only place that computes a fault bound or a quorum.
+ * How many replicas there are and how many of them may be Byzantine (M-INT-04). The only place that computes a fault bound or a quorum.
  *
  * @param n replicas in the group
  */
@@ -15,7 +15,7 @@ public record GroupSize(int n) {
         checkArgument(n >= 1 && n <= MAX_REPLICAS, "expected 1 to %s replicas, got %s", MAX_REPLICAS, n);
     }
 
-    /** The smallest group that tolerates {@code f} liars: n = 3f+1. */
+    /** The smallest group that tolerates {@code f} faulty replicas: n = 3f+1. */
     public static GroupSize tolerating(int f) {
         checkArgument(f >= 0, "expected a fault bound of at least 0, got %s", f);
         return new GroupSize(Math.addExact(Math.multiplyExact(3, f), 1));
@@ -31,7 +31,7 @@ public record GroupSize(int n) {
         return (n + f()) / 2 + 1;
     }
 
-    /** Equal answers that no f liars can produce alone: f+1. */
+    /** Equal answers that no f faulty replicas can produce alone: f+1. */
     public int oneCorrect() {
         return f() + 1;
     }

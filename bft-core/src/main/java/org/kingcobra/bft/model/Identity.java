@@ -2,7 +2,7 @@ package org.kingcobra.bft.model;
 
 import com.google.protobuf.ByteString;
 
-/** Somebody who can sign: a key pair whose public half is her {@link ClientId}. Safe for use from many threads. */
+/** Somebody who can sign: a key pair whose public half is their {@link ClientId}. Safe for use from many threads. */
 public interface Identity {
     ClientId id();
 

@@ -29,10 +29,10 @@ public final class Limits {
     /** How many batches a replica may lag, and still take a client's {@link #freshOperation fresh} number for possible. */
     private static final int LAG_BATCHES = 8;
 
-    /** Results in the answer to one envelope; behind them, its other operations are AHEAD. */
+    /** Results in the answer to one envelope; after them, its other operations are AHEAD. */
     public static final int ENVELOPE_RESULT_BYTES_MAX = 4 << 20;
 
-    /** Answers of a batch, and what it publishes; behind them, operations are AHEAD and their envelopes wait on. */
+    /** Answers of a batch, and what it publishes; after them, operations are AHEAD and their envelopes wait on. */
     public static final int BATCH_ANSWER_BYTES_MAX = 32 << 20;
 
     /** The largest answer to one operation. */

@@ -4,7 +4,7 @@ package org.kingcobra.fusion.service;
  * What closes a round beside its channel's owner, who always may.
  *
  * @param whenComplete as soon as every sensor has reported
- * @param deadlineMicros this much agreed time after the (tau + 1)-th sensor reported, so that liars alone can let no round
+ * @param deadlineMicros this much agreed time after the (tau + 1)-th sensor reported, so that faulty sensors alone can let no round
  *     expire; earlier rounds that are still open close with it; 0 for no deadline
  */
 public record CloseRule(boolean whenComplete, long deadlineMicros) {

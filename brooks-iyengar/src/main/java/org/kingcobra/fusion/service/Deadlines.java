@@ -99,7 +99,7 @@ final class Deadlines {
     /**
      * A round that has taken readings and is not closed.
      *
-     * @param reported how many sensors have reported, liars among them
+     * @param reported how many sensors have reported, faulty ones included
      * @param dueMicros when it closes by deadline; 0 as long as no deadline runs
      */
     record RoundDeadline(int reported, long dueMicros) {

@@ -114,7 +114,7 @@ public final class FusionClient {
         return ask(FusionCommands.getEvidence(channel, sensor)).thenApply(FusionAnswer::sensorFile);
     }
 
-    /** Hears every round of a channel that closes from now on. */
+    /** Subscribes to every round of a channel that closes from now on. */
     public Client.Subscription listen(String channel, Consumer<ClosedRound> listener) {
         return client.subscribe(
                 FusionService.topic(channel),
@@ -122,7 +122,7 @@ public final class FusionClient {
     }
 
     /**
-     * Hears the name of each channel of this identity that the service removes, since it was not used for long or made room for somebody with
+     * Reports the name of each channel of this identity that the service removes, since it was not used for long or made room for somebody with
      * more at stake.
      */
     public Client.Subscription onRemovals(Consumer<String> listener) {

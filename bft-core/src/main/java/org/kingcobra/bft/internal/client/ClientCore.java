@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * One client of a group: gathers operations into signed envelopes, repeats what is unanswered, believes what f+1 replicas have signed,
- * and finds replicas that answer wrongly. Whoever drives it performs the {@link #takeEffects() effects} after each call. Equal calls give
+ * and finds replicas that answer wrongly. The shell performs the {@link #takeEffects() effects} after each call. Equal calls give
  * equal effects. One thread at a time.
  *
  * @param <C> who waits for an operation; never looked at

@@ -206,7 +206,7 @@ final class InFlight<C> {
         }
     }
 
-    /** Whoever still waits, when the client closes. */
+    /** All callers that still wait, when the client closes. */
     List<C> takeAll() {
         List<C> all = new ArrayList<>();
         awaited.values()

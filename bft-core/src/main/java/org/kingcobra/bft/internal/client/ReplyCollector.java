@@ -282,7 +282,7 @@ public final class ReplyCollector {
 
         /**
          * The answer, if the replica has not told it before. The same under another signature is another answer: one of them may be damaged,
-         * or be signed badly to hide the other. Whoever tells too much has its first answer forgotten for it.
+         * or be signed badly to hide the other. A replica that sends too many loses its oldest.
          */
         Optional<ReplicaAnswer> add(int replica, SignedReply reply) {
             List<ReplicaAnswer> own = byReplica.computeIfAbsent(replica, unused -> new ArrayList<>());

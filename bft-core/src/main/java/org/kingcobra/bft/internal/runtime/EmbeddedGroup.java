@@ -243,11 +243,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     }
 
     private long executed() {
-        long executed = 0;
-        for (EmbeddedReplica replica : replicas) {
-            executed = Math.max(executed, replica.executed());
-        }
-        return executed;
+        return replicas.stream().mapToLong(EmbeddedReplica::executed).max().orElse(0);
     }
 
     @Override

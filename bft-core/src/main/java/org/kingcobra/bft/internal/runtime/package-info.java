@@ -1,6 +1,6 @@
 /**
- * Threads, timers and life cycle around the pure core: groups in one JVM, their clients, the engine that orders in one thread.
- * Open {@link org.kingcobra.bft.Replicas} first.
+ * Threads, timers and life cycle around the pure core: groups in one JVM and their clients.
+ * Open {@code GroupLauncher} first.
  */
 @NullMarked
 package org.kingcobra.bft.internal.runtime;
