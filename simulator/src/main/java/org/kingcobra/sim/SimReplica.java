@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.LogSettings;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
@@ -206,10 +207,13 @@ final class SimReplica {
         } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
             node().receive(from, transfer.message(), clock.nowMicros());
         } else if (message instanceof SimMessage.Request request) {
-            validation.answerToSpent(request.bytes()).ifPresent(leaf -> replies.recall(from, leaf));
+
             group.tell(watcher -> watcher.arrived(seat, request.bytes()));
-            node.ifPresent(
-                    running -> replies.admitted(from, request, running.submit(request.bytes(), clock.nowMicros())));
+            Admission admission = node().submit(request.bytes(), clock.nowMicros());
+            validation
+                    .answerToSpent(request.bytes(), admission)
+                    .ifPresentOrElse(
+                            leaf -> replies.recall(from, leaf), () -> replies.admitted(from, request, admission));
         } else if (message instanceof SimMessage.Read read && !group.isReplica(from)) {
             node().read(replies.answerable(from, read), clock.nowMicros());
         }

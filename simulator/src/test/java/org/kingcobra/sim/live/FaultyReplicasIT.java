@@ -26,6 +26,9 @@ import org.kingcobra.sim.fault.Behaviour;
 /** Each way to misbehave, in a real group under load: the answers stay right, the group goes on, and who can be proved faulty is named. */
 class FaultyReplicasIT {
     private static final int ANSWERS = 600;
+    /** A slow leader takes almost a second for each round. */
+    private static final int SLOW_ANSWERS = Boolean.getBoolean("kingcobra.nightly") ? ANSWERS : 64;
+
     private static final int IN_FLIGHT = 16;
     private static final GroupOptions PATIENT =
             GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeouts(1_000, 60_000));
@@ -57,15 +60,14 @@ class FaultyReplicasIT {
         }
     }
 
-    /** A leader that is as slow as it may be is left out: it is not left, and keeps clients waiting for longer than a test should take. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SLOW_LEADER")
+    @EnumSource
     void theGroupGoesOnWithRightAnswers(Behaviour behaviour) {
         int faulty = 0; // it leads first
         try (FaultyReplicas replicas = FaultyReplicas.start(4, PATIENT, Mount.of(Counting::new));
                 Client client = replicas.group().client(Identities.generate())) {
             replicas.begin(faulty, behaviour);
-            long longestNanos = countTo(client, ANSWERS);
+            long longestNanos = countTo(client, behaviour == Behaviour.SLOW_LEADER ? SLOW_ANSWERS : ANSWERS);
             System.out.printf("%s: longest silence %d ms%n", behaviour, TimeUnit.NANOSECONDS.toMillis(longestNanos));
             assertTrue(longestNanos < SILENCE_MAX_NANOS, longestNanos + " ns");
             for (int more = 0; more < ANSWERS && PROVABLE.contains(behaviour) && !isProved(client); more++) {

@@ -1,7 +1,10 @@
 package org.kingcobra.bft.internal.execution;
 
+import static org.kingcobra.bft.model.Invariants.check;
+
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.model.Decoded;
@@ -53,6 +56,14 @@ public final class CheckedEnvelopes implements EnvelopeReader {
             Envelope oldest = valid.values().iterator().next();
             keptBytes -= oldest.memoryBytes();
             valid.remove(oldest.digest());
+        }
+    }
+
+    /** Drops executed envelopes early, so that the collector need not copy them. */
+    public void forget(List<Digest> executed, List<Digest> stillPending) {
+        for (Digest digest : executed) {
+            Envelope gone = stillPending.contains(digest) ? null : valid.remove(digest);
+            keptBytes -= gone == null ? 0 : gone.memoryBytes();
         }
     }
 

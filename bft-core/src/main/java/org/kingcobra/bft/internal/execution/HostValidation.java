@@ -6,10 +6,12 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -116,8 +118,11 @@ public final class HostValidation implements Validation {
         return envelopes.parse(envelope, digest).filter(host.get()::isSpent).isPresent();
     }
 
-    /** What a client is told that sends again what was executed already. */
-    public Optional<ByteString> answerToSpent(ByteString envelope) {
+    /** The remembered answer for a client that repeats a spent envelope. One that was just taken is not hashed again. */
+    public Optional<ByteString> answerToSpent(ByteString envelope, Admission admission) {
+        if (admission.outcome() == Admission.Outcome.TAKEN) {
+            return Optional.empty();
+        }
         return envelopes
                 .read(envelope, Digest.of(envelope))
                 .filter(host.get()::isSpent)

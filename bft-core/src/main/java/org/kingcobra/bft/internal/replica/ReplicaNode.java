@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.internal.order.Roster;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.replica.Boot.Rosters;
@@ -73,12 +74,14 @@ public final class ReplicaNode {
         happen(new Event.Tick());
     }
 
-    /** From an authenticated peer. */
-    public void receive(int from, Message message, long atMicros) {
+    /** A message from an authenticated peer. Returns the reason if it was refused. */
+    public Optional<Refusal> receive(int from, Message message, long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (!barrier.isStuck()) {
-            happen(new Event.Received(from, message));
+        if (barrier.isStuck()) {
+            return Optional.of(Refusal.DISK_FULL);
         }
+        happen(new Event.Received(from, message));
+        return order.refusal();
     }
 
     /** From an authenticated peer. */
@@ -107,7 +110,9 @@ public final class ReplicaNode {
     /** The inbox is empty, so a leader proposes. A shell also calls this after every few hundred events. */
     public void settle(long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (!barrier.isStuck()) {
+        long executed = -1;
+        while (!barrier.isStuck() && executed < host.sequence()) { // Executing makes room in the window.
+            executed = host.sequence();
             happen(new Event.Settled());
         }
         reads.settle(atMicros);

@@ -5,11 +5,10 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -36,10 +35,12 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.runtime.EmbeddedReplica.Member;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
@@ -69,8 +70,7 @@ final class SmartReplica extends EmbeddedReplica {
     private final Links links;
     private final long inboxBytes;
     private final ReplicaDisk disk;
-    /** The first proof against each replica. */
-    private final Map<Integer, ReplicaFault> reported = new ConcurrentHashMap<>();
+    private final PeerLog peers = new PeerLog(seat);
 
     private volatile @Nullable Run run;
     private volatile boolean isAmnesiac;
@@ -136,7 +136,7 @@ final class SmartReplica extends EmbeddedReplica {
 
     @Override
     List<ReplicaFault> reported() {
-        return List.copyOf(reported.values());
+        return peers.proofs();
     }
 
     @Override
@@ -238,18 +238,12 @@ final class SmartReplica extends EmbeddedReplica {
             }
         }
 
-        private void workOff(Iterable<Input> inputs) {
+        /** What arrives meanwhile is handled before the timers: it may be what they wait for. */
+        private void workOff(Iterable<Input> inputs) throws InterruptedException {
+            step(() -> happenAll(inputs));
+            Iterable<Input> later = inbox.take(0);
             step(() -> {
-                int count = 0;
-                for (Input input : inputs) {
-                    if (isAlive) {
-                        happen(input);
-                        count++;
-                    }
-                    if (isAlive && count % INPUTS_TOGETHER == 0) {
-                        node.settle(nowMicros());
-                    }
-                }
+                happenAll(later);
                 if (isAlive && nowMicros() >= node.nextWakeMicros()) {
                     node.tick(nowMicros());
                 }
@@ -259,15 +253,29 @@ final class SmartReplica extends EmbeddedReplica {
             });
         }
 
+        private void happenAll(Iterable<Input> inputs) {
+            Iterator<Input> rest = inputs.iterator();
+            for (int count = 1; isAlive && rest.hasNext(); count++) {
+                happen(rest.next());
+                if (isAlive && count % INPUTS_TOGETHER == 0) {
+                    node.settle(nowMicros());
+                }
+            }
+        }
+
         private void happen(Input input) {
             if (input instanceof Input.Request request) {
                 submit(request.bytes());
             } else if (input instanceof Input.Frame frame && frame.topic() == Links.Topic.STATE) {
                 TransferCodec.decode(frame.bytes())
-                        .ifPresent(message -> node.receive(frame.from(), message, nowMicros()));
+                        .ifPresentOrElse(
+                                message -> node.receive(frame.from(), message, nowMicros()),
+                                () -> peers.refused(frame.from(), Refusal.MALFORMED));
             } else if (input instanceof Input.Frame frame) {
                 MessageCodec.decode(frame.bytes())
-                        .ifPresent(message -> node.receive(frame.from(), message, nowMicros()));
+                        .map(message -> node.receive(frame.from(), message, nowMicros()))
+                        .orElse(Optional.of(Refusal.MALFORMED))
+                        .ifPresent(reason -> peers.refused(frame.from(), reason));
             } else if (input instanceof Input.Query query) {
                 node.read(query.request(), nowMicros());
             } else if (input instanceof Input.Link link) {
@@ -279,12 +287,10 @@ final class SmartReplica extends EmbeddedReplica {
 
         /** A client that retries has missed the answer, which is in no further batch. */
         private void submit(ByteString envelope) {
-            Optional<ByteString> answer = validation.answerToSpent(envelope);
-            if (answer.isPresent()) {
-                replies.sendAgain(answer.get());
-            } else {
-                replies.admitted(envelope, node.submit(envelope, nowMicros()));
-            }
+            Admission admission = node.submit(envelope, nowMicros());
+            validation
+                    .answerToSpent(envelope, admission)
+                    .ifPresentOrElse(replies::sendAgain, () -> replies.admitted(envelope, admission));
         }
 
         private void end() {
@@ -334,6 +340,7 @@ final class SmartReplica extends EmbeddedReplica {
         @Override
         public void executed(DecidedBatch batch, Execution execution) {
             SmartReplica.this.executed(execution);
+            envelopes.forget(batch.digests(), execution.waitingOn());
         }
 
         @Override
@@ -353,14 +360,7 @@ final class SmartReplica extends EmbeddedReplica {
 
         @Override
         public void report(Evidence evidence) {
-            boolean isEquivocation = evidence instanceof Evidence.Equivocation;
-            ReplicaFault fault = new ReplicaFault(
-                    isEquivocation ? ReplicaFault.Kind.VOTED_TWICE : ReplicaFault.Kind.PROPOSED_A_FORGERY,
-                    evidence.accused(),
-                    MessageCodec.encode(evidence));
-            if (reported.putIfAbsent(fault.replica(), fault) == null) {
-                LOG.warn("replica {} has proof that replica {} is faulty: {}", seat, fault.replica(), fault.kind());
-            }
+            peers.report(evidence);
         }
 
         @Override

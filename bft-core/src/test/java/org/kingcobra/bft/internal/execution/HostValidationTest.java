@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
@@ -197,7 +198,7 @@ class HostValidationTest {
         execute(envelope);
         assertFalse(isAdmitted(envelope));
         assertTrue(validation.isSpent(envelope, Digest.of(envelope)));
-        assertTrue(validation.answerToSpent(envelope).isPresent());
+        assertTrue(validation.answerToSpent(envelope, Admission.busy("")).isPresent());
         assertFalse(isAdmitted(forged()));
     }
 }

@@ -1,0 +1,50 @@
+package org.kingcobra.bft.internal.runtime;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.Refusal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What one replica has against its peers: proofs, and reasons for refused messages. No peer can flood the log. */
+final class PeerLog {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
+    private static final String REFUSED = "replica {} refused a message of replica {}: {}";
+
+    private final int seat;
+    private final Map<Integer, ReplicaFault> proofs = new ConcurrentHashMap<>();
+    private final Set<Map.Entry<Integer, Refusal>> warned = ConcurrentHashMap.newKeySet();
+
+    PeerLog(int seat) {
+        this.seat = seat;
+    }
+
+    /** Warns once for each peer and suspicious reason. */
+    void refused(int peer, Refusal reason) {
+        if (reason.isSuspicious() && warned.add(Map.entry(peer, reason))) {
+            LOG.warn(REFUSED, seat, peer, reason);
+        } else {
+            LOG.debug(REFUSED, seat, peer, reason);
+        }
+    }
+
+    /** Keeps the first proof against each replica. */
+    void report(Evidence evidence) {
+        ReplicaFault.Kind kind = evidence instanceof Evidence.Equivocation
+                ? ReplicaFault.Kind.VOTED_TWICE
+                : ReplicaFault.Kind.PROPOSED_A_FORGERY;
+        ReplicaFault fault = new ReplicaFault(kind, evidence.accused(), MessageCodec.encode(evidence));
+        if (proofs.putIfAbsent(fault.replica(), fault) == null) {
+            LOG.warn("replica {} has proof that replica {} is faulty: {}", seat, fault.replica(), kind);
+        }
+    }
+
+    List<ReplicaFault> proofs() {
+        return List.copyOf(proofs.values());
+    }
+}
