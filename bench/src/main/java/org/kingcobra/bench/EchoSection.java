@@ -1,23 +1,37 @@
 package org.kingcobra.bench;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bench.measure.Row;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
 
 /** Ordered operations that do nothing, through our own client and signed, beside the bare artifact. */
-final class EchoSection implements Section {
+final class EchoSection {
     private static final List<Integer> PAYLOAD_BYTES = List.of(0, 1_024);
     private static final String UNIT = "operations";
 
@@ -27,9 +41,8 @@ final class EchoSection implements Section {
         this.load = load;
     }
 
-    @Override
-    public List<Row> run(Stage stage) {
-        List<Row> rows = new ArrayList<>();
+    List<BenchRow> run(Stage stage) {
+        List<BenchRow> rows = new ArrayList<>();
         int clients = load == EchoLoad.CLOSED ? Stage.BUNDLED_CLIENTS : EchoLoad.CLIENTS;
         try (ReplicaGroup group = stage.group(load.clientOptions(), EchoService.mount())) {
             List<Client> ours = Stream.generate(() -> group.client(Identities.generate()))
@@ -42,7 +55,32 @@ final class EchoSection implements Section {
         return rows;
     }
 
-    private static List<Row> closed(Stage stage, List<Client> ours, int bytes) {
+    /** Notes the CPU time of a process whose group has the default options, one client and nothing to do. */
+    static List<BenchRow> idle(Stage stage) {
+        GroupOptions options = stage.options(ClientOptions.DEFAULT).withSettings(EngineSettings.DEFAULT);
+        try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, EchoService.mount())) {
+            expectEcho(
+                    group.client(Identities.generate()).execute(EchoService.TAG, ByteString.EMPTY), ByteString.EMPTY);
+            Pace pace = stage.scale().pace();
+            for (BenchRow row : stage.contest(
+                    new Pace(3, pace.windowMillis(), pace.windowMillis()),
+                    new Entrant("ours-idle", "idle", "windows", EchoSection::sleep))) {
+                Figure used = Figure.of(
+                        row.name() + ", CPU time",
+                        100 * row.cpuMicros().orElseThrow() / (1e3 * pace.windowMillis()),
+                        "% of a core");
+                stage.note(row.name().equals("ours-idle") ? used.atMost(1) : used);
+            }
+        }
+        return List.of();
+    }
+
+    private static Window sleep(long nanos) {
+        Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(nanos));
+        return new Window(1, nanos, new Histogram(Window.LATENCY_DIGITS), Window.NOT_MEASURED);
+    }
+
+    private static List<BenchRow> closed(Stage stage, List<Client> ours, int bytes) {
         ByteString payload = ByteString.copyFrom(new byte[bytes]);
         ClosedLoop.Call ask = client -> expectEcho(ours.get(client).execute(EchoService.TAG, payload), payload);
 
@@ -66,7 +104,7 @@ final class EchoSection implements Section {
                 .toList();
     }
 
-    private List<Row> pipelined(Stage stage, List<Client> ours, int bytes) {
+    private List<BenchRow> pipelined(Stage stage, List<Client> ours, int bytes) {
         String name = load.operations + "-" + bytes;
         String title = "pipelined, " + load.operations
                 + (load.operations == 1 ? " operation a request, " : " operations a request, ") + size(bytes);
@@ -115,5 +153,19 @@ final class EchoSection implements Section {
 
     private static String size(int bytes) {
         return bytes == 0 ? "0 B" : bytes / 1_024 + " KiB";
+    }
+
+    /** Answers what it is asked, and keeps nothing. */
+    static final class EchoService implements Service {
+        static final int TAG = 1;
+
+        static Mount mount() {
+            return new Mount(TAG, "echo", space -> new EchoService());
+        }
+
+        @Override
+        public Reply apply(Ordered command, Context context) {
+            return Reply.done(command.payload());
+        }
     }
 }

@@ -11,8 +11,8 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
-import org.kingcobra.bft.internal.log.LogSettings;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
@@ -31,6 +31,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Facts;
 import org.kingcobra.sim.kernel.SimClock;
+import org.kingcobra.sim.kernel.SimClock.BusyPeriods;
 import org.kingcobra.sim.kernel.SimDisk;
 
 /** One replica in a simulation: the one that production runs, on simulated links and time. */
@@ -57,7 +58,7 @@ final class SimReplica {
     private final ReplyRoute replies;
     private Digest latestIncarnation = Digest.ZERO;
     private long runs;
-    private final Inbox inbox;
+    private final BusyPeriods inbox;
     private long wakeAtMicros = Long.MAX_VALUE;
 
     /** @param disk where its log is */
@@ -67,7 +68,7 @@ final class SimReplica {
         this.group = group;
         this.seat = seat;
         this.clock = group.clock(seat);
-        this.inbox = new Inbox(clock, group.random("inbox " + seat));
+        this.inbox = new BusyPeriods(clock, group.random("inbox " + seat));
         this.teller = new ClockTeller(group, seat);
         this.replies = new ReplyRoute(group, seat, teller);
         this.validation = new HostValidation(group.parties().envelopes(), () -> node().host());
@@ -190,7 +191,7 @@ final class SimReplica {
 
     /** Whether nothing of an envelope is left to be executed; also while it is down. */
     boolean isSpent(ByteString envelope) {
-        return node.isEmpty() || validation.isSpent(envelope, Digest.of(envelope));
+        return node.isEmpty() || validation.isSpent(envelope, group.parties().digest(envelope));
     }
 
     @Override

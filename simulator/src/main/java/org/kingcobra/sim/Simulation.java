@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.sim.ClientLoad.ClientPace;
+import org.kingcobra.sim.Scenario.Deployment;
+import org.kingcobra.sim.SimReport.Marks;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.PlanGenerator;
-import org.kingcobra.sim.fault.Shrinker;
 import org.kingcobra.sim.fault.Swarm;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Workload;
@@ -28,6 +30,8 @@ public final class Simulation {
     private static final int READINGS_WHERE_TIME_IS_NEEDED = 10;
 
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
+
+    private static final Observer NOBODY = new Observer() {};
 
     private Simulation() {}
 
@@ -78,7 +82,7 @@ public final class Simulation {
 
     /** Runs it with a workload of the caller's own, in the size that the scenario says. */
     public static SimReport run(Scenario scenario, Workload workload) {
-        return run(scenario, workload, new Observer() {});
+        return run(scenario, workload, NOBODY);
     }
 
     /** As {@link #run(Scenario, Workload)}, watched by somebody. */
@@ -94,7 +98,9 @@ public final class Simulation {
         RunChecks checks = new RunChecks(group);
         group.observe(checks);
         group.observe(new MarkObserver(group));
-        group.observe(watcher);
+        if (watcher != NOBODY) {
+            group.observe(watcher);
+        }
         FaultInjector injector = new FaultInjector(group, scenario.beyondBudget());
         injector.schedule(scenario.plan().faults());
         group.start();

@@ -21,9 +21,13 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
     /** What files begin with; the other frames of a log begin with its salt. */
     static final long OPENING = 0x4b696e67436f6272L;
 
+    /** A larger payload is joined to its header without a copy. */
+    private static final int COPIED_BYTES_MAX = 1024;
+
     static Frame of(FrameKind kind, long position, int previous, ByteString payload) {
         CRC32C crc = new CRC32C();
-        crc.update(header(0, kind, payload.size(), position, previous).flip());
+        crc.update(header(ByteBuffer.allocate(HEADER_BYTES).putLong(0), kind, payload.size(), position, previous)
+                .flip());
         ByteStrings.feed(payload, crc::update);
         return new Frame(kind, position, previous, (int) crc.getValue(), payload);
     }
@@ -33,18 +37,19 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
     }
 
     ByteString encode(long magic) {
-        ByteBuffer header = header(magic, kind, payload.size(), position, previous);
-        header.putInt(checksum).flip();
-        return UnsafeByteOperations.unsafeWrap(header).concat(payload);
+        boolean isCopied = payload.size() <= COPIED_BYTES_MAX;
+        byte[] frame = new byte[isCopied ? bytes() : HEADER_BYTES];
+        header(ByteBuffer.wrap(frame).putLong(magic), kind, payload.size(), position, previous)
+                .putInt(checksum);
+        if (!isCopied) {
+            return UnsafeByteOperations.unsafeWrap(frame).concat(payload);
+        }
+        payload.copyTo(frame, HEADER_BYTES);
+        return UnsafeByteOperations.unsafeWrap(frame);
     }
 
-    private static ByteBuffer header(long magic, FrameKind kind, int length, long position, int previous) {
-        return ByteBuffer.allocate(HEADER_BYTES)
-                .putLong(magic)
-                .put(kind.code())
-                .putInt(length)
-                .putLong(position)
-                .putInt(previous);
+    private static ByteBuffer header(ByteBuffer afterMagic, FrameKind kind, int length, long position, int previous) {
+        return afterMagic.put(kind.code()).putInt(length).putLong(position).putInt(previous);
     }
 
     /** The frame that begins at an offset, if an intact one does. */
@@ -65,5 +70,49 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
         int start = offset + HEADER_BYTES;
         Frame expected = of(kind.get(), position, previous, bytes.substring(start, start + length));
         return expected.checksum == checksum ? Optional.of(expected) : Optional.empty();
+    }
+
+    /** The end of a sequence of frames, to which the next one is tied. */
+    record Chain(long position, int checksum) {
+        static final Chain START = new Chain(0, 0);
+
+        Frame next(FrameKind kind, ByteString payload) {
+            return Frame.of(kind, position + 1, checksum, payload);
+        }
+
+        static Chain endingIn(Frame frame) {
+            return new Chain(frame.position(), frame.checksum());
+        }
+
+        boolean fits(Frame frame) {
+            return frame.position() == position + 1 && frame.previous() == checksum;
+        }
+    }
+
+    /** What a frame holds; the codes are part of the format. */
+    enum FrameKind {
+        /** Opens a segment, with the records of segments before that must survive those. */
+        SEGMENT(1),
+        RECORD(2),
+        /** So far the log was synced. */
+        MARK(3),
+        /** Opens a snapshot. */
+        SNAPSHOT(4),
+        /** A page of a state, or the digests of pages. */
+        PIECE(5);
+
+        private final byte code;
+
+        FrameKind(int code) {
+            this.code = (byte) code;
+        }
+
+        byte code() {
+            return code;
+        }
+
+        static Optional<FrameKind> of(byte code) {
+            return code >= 1 && code <= values().length ? Optional.of(values()[code - 1]) : Optional.empty();
+        }
     }
 }

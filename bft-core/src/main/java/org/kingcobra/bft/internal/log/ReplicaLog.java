@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.log;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
@@ -9,6 +10,8 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
+import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;
 
@@ -238,6 +241,13 @@ public final class ReplicaLog {
         check(upTo <= writes, "a sync of %s writes of %s", upTo, writes);
         synced = Math.max(synced, upTo);
         markProgress(upTo);
+        if (!unsyncedSnapshots.isEmpty()) {
+            settleSnapshots();
+        }
+        deleteWhatIsDue();
+    }
+
+    private void settleSnapshots() {
         Map<Long, Unsynced> arrived = new TreeMap<>(unsyncedSnapshots);
         arrived.values().removeIf(snapshot -> snapshot.writes() > synced);
         arrived.forEach((sequence, snapshot) -> {
@@ -247,7 +257,6 @@ public final class ReplicaLog {
         if (!arrived.isEmpty()) {
             dropOldSnapshots();
         }
-        deleteWhatIsDue();
     }
 
     private void markProgress(long upTo) {
@@ -258,24 +267,42 @@ public final class ReplicaLog {
             marks.mark(writer.index(), markedFrame);
             writes++;
         }
-        framesAtSync.headMap(upTo, true).clear();
+        while (!framesAtSync.isEmpty() && framesAtSync.firstKey() <= upTo) {
+            framesAtSync.pollFirstEntry();
+        }
     }
 
     private void dropOldSnapshots() {
         while (syncedSnapshots.size() > SNAPSHOTS_KEPT) {
             syncedSnapshots.pollFirstEntry();
         }
-        long oldestKept = syncedSnapshots.firstKey();
-        boolean areEnough = syncedSnapshots.size() == SNAPSHOTS_KEPT;
-        snapshots.sequences().headSet(oldestKept).stream()
-                .filter(sequence -> areEnough)
-                .forEach(this::drop);
+        if (syncedSnapshots.size() == SNAPSHOTS_KEPT) {
+            snapshots.sequences().headSet(syncedSnapshots.firstKey()).forEach(this::drop);
+        }
     }
 
     private void deleteWhatIsDue() {
         while (!deletions.isEmpty() && deletions.peek().afterWrites() <= synced) {
             storage.delete(deletions.poll().file());
             writes++;
+        }
+    }
+
+    /**
+     * Whose log it is and how it is cut into files.
+     *
+     * @param owner tells this replica's files from those of others, such as the group's id and the seat
+     * @param salt drawn at random at every start and known to nobody else: a client that knew it could send bytes that pass for
+     *     frames of the log
+     * @param segmentBytes a file is ended when it has grown to this
+     */
+    public record LogSettings(ByteString owner, long salt, int segmentBytes) {
+        public static final int SEGMENT_BYTES = 64 << 20;
+
+        public LogSettings {
+            checkArgument(!owner.isEmpty(), "expected an owner");
+            checkArgument(segmentBytes >= 1, "expected segments of at least 1 byte, got %s", segmentBytes);
+            checkArgument(salt != Frame.OPENING, "expected a salt that is not the opening of files");
         }
     }
 }

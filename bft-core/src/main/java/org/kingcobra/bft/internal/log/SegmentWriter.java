@@ -4,6 +4,12 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.log.Frame.Chain;
+import org.kingcobra.bft.internal.log.Frame.FrameKind;
+import org.kingcobra.bft.internal.log.Recovered.Cut;
+import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
+import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
+import org.kingcobra.bft.internal.log.Retention.RecordTopic;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;
 import org.kingcobra.bft.internal.order.LogRecordCodec;
@@ -27,6 +33,7 @@ final class SegmentWriter {
     private long marked;
     private final long start;
     private boolean isOpen;
+    private String openFile = "";
     private boolean hasBegun;
 
     SegmentWriter(Storage storage, LogSettings settings, LogEnd end) {
@@ -70,7 +77,7 @@ final class SegmentWriter {
             }
         }
         Frame frame = chain.next(FrameKind.RECORD, LogRecordCodec.encode(entry));
-        Storage.Outcome outcome = storage.append(file(index), frame.encode(salt));
+        Storage.Outcome outcome = storage.append(openFile, frame.encode(salt));
         if (outcome == Storage.Outcome.WRITTEN) {
             chain = Chain.endingIn(frame);
             bytes += frame.bytes();
@@ -96,6 +103,7 @@ final class SegmentWriter {
             chain = Chain.endingIn(opening);
             begin = newBegin;
             index = next;
+            openFile = file(next);
             bytes = opening.bytes();
             segments.put(index, 0L);
             segments.headMap(begin).clear();
@@ -173,14 +181,53 @@ final class SegmentWriter {
 
     /** The first segment that is needed where everything up to a sequence is not. */
     private long firstNeededBehind(long sequence) {
-        return segments.entrySet().stream()
-                .filter(segment -> segment.getValue() > sequence)
-                .mapToLong(Map.Entry::getKey)
-                .findFirst()
-                .orElse(index + 1);
+        for (Map.Entry<Long, Long> segment : segments.entrySet()) {
+            if (segment.getValue() > sequence) {
+                return segment.getKey();
+            }
+        }
+        return index + 1;
     }
 
     static String file(long segment) {
         return LogFiles.name(LogFiles.SEGMENT, segment);
+    }
+
+    /**
+     * Where a log stands, that is, how it goes on.
+     *
+     * @param begin the segment that it begins with
+     * @param index its last segment
+     * @param bytes how much of that counts
+     * @param starts how often the replica was started
+     * @param segments the highest sequence in each of its segments
+     * @param cut what may be missing at its beginning
+     * @param newest of each topic the newest record
+     */
+    record LogEnd(
+            Chain chain,
+            long begin,
+            long index,
+            long bytes,
+            long salt,
+            long starts,
+            LoggedIncarnation life,
+            Cut cut,
+            TreeMap<Long, Long> segments,
+            TreeMap<RecordTopic, LogRecord> newest) {
+        /** Of a log that is not there; the first segment will be the one behind. */
+        static LogEnd none(long lastIndex, long lastPosition, long salt, long starts) {
+            return new LogEnd(
+                    new Chain(lastPosition, 0),
+                    lastIndex + 1,
+                    lastIndex,
+                    0,
+                    salt,
+                    starts,
+                    LoggedIncarnation.NONE,
+                    Cut.NONE,
+                    new TreeMap<>(),
+                    new TreeMap<>());
+        }
     }
 }

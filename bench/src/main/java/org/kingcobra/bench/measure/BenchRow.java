@@ -1,0 +1,83 @@
+package org.kingcobra.bench.measure;
+
+import com.google.common.collect.ImmutableMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+
+/**
+ * One line of the table.
+ *
+ * @param name lower-case words joined by hyphens, unique in a report
+ * @param title for people
+ * @param unit what is counted, in the plural
+ * @param parameters of the load, by name, where it has some of its own
+ */
+public record BenchRow(
+        String name,
+        String title,
+        String unit,
+        List<Window> windows,
+        List<PeerRatio> ratios,
+        ImmutableMap<String, Integer> parameters) {
+    public BenchRow {
+        windows = List.copyOf(windows);
+        ratios = List.copyOf(ratios);
+    }
+
+    /** Where name and title say it all. */
+    public BenchRow(String name, String title, String unit, List<Window> windows, List<PeerRatio> ratios) {
+        this(name, title, unit, windows, ratios, ImmutableMap.of());
+    }
+
+    public BenchRow with(ImmutableMap<String, Integer> newParameters) {
+        return new BenchRow(name, title, unit, windows, ratios, newParameters);
+    }
+
+    public Spread perSecond() {
+        return Spread.ofRates(windows);
+    }
+
+    /** Over all requests of all windows; empty where latency is not measured. */
+    public OptionalDouble latencyMillis(double percentile) {
+        Histogram all = new Histogram(Window.LATENCY_DIGITS);
+        windows.forEach(window -> all.add(window.latencyNanos()));
+        return all.getTotalCount() == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(all.getValueAtPercentile(percentile) / (double) TimeUnit.MILLISECONDS.toNanos(1));
+    }
+
+    /** CPU time for one operation in the median window; empty where it is not measured. */
+    public OptionalDouble cpuMicros() {
+        double[] micros = windows.stream()
+                .filter(window -> window.cpuNanos() >= 0 && window.operations() > 0)
+                .mapToDouble(window -> window.cpuNanos() / 1e3 / window.operations())
+                .toArray();
+        return micros.length == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(Spread.of(micros).median());
+    }
+
+    public boolean isAllocationMeasured() {
+        return windows.stream().allMatch(window -> window.allocatedBytes() >= 0);
+    }
+
+    /** Bytes that the measuring thread allocated for each operation, where that was measured. */
+    public double bytesPerOperation() {
+        long operations = windows.stream().mapToLong(Window::operations).sum();
+        long bytes = windows.stream().mapToLong(Window::allocatedBytes).sum();
+        return operations == 0 ? 0 : bytes / (double) operations;
+    }
+
+    /** With one more ratio: to a number that was not measured here. */
+    public BenchRow against(String peer, double perSecond) {
+        List<PeerRatio> more = new ArrayList<>(ratios);
+        more.add(new PeerRatio(peer, perSecond().over(perSecond)));
+        return new BenchRow(name, title, unit, windows, more, parameters);
+    }
+
+    /** How many times the peer's rate a row's rate is. */
+    public record PeerRatio(String peer, Spread times) {}
+}
