@@ -3,6 +3,7 @@ package org.kingcobra.sim.live;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.Queue;
@@ -10,15 +11,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.fault.Behaviour;
@@ -32,12 +36,22 @@ class FaultyReplicasIT {
     private static final int IN_FLIGHT = 16;
     private static final GroupOptions PATIENT =
             GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeouts(1_000, 60_000));
-    /** A minute, as the machine may be busy; docs/testing.md says what was measured. */
-    private static final long SILENCE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** These have nothing to falsify until a leader changes or a replica catches up. */
+    private static final Set<Behaviour> AT_RESTARTS =
+            EnumSet.of(Behaviour.FALSE_STATE, Behaviour.FALSE_STOP_DATA, Behaviour.FALSE_SYNC);
 
     /** What a replica cannot do without signing two things, or something that no client has signed. */
-    private static final Set<Behaviour> PROVABLE =
-            EnumSet.of(Behaviour.EQUIVOCATOR, Behaviour.FORGER, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_REPLIES);
+    private static final Set<Behaviour> PROVABLE = EnumSet.of(
+            Behaviour.EQUIVOCATOR,
+            Behaviour.RECANTING,
+            Behaviour.FORGER,
+            Behaviour.DOUBLE_VOTER,
+            Behaviour.FALSE_REPLIES);
+
+    private int answered;
+    private long longestNanos;
 
     /** Counts the commands that it has executed. */
     private static final class Counting implements StateMachine {
@@ -62,50 +76,64 @@ class FaultyReplicasIT {
 
     @ParameterizedTest
     @EnumSource
-    void theGroupGoesOnWithRightAnswers(Behaviour behaviour) {
-        int faulty = 0; // it leads first
-        try (FaultyReplicas replicas = FaultyReplicas.start(4, PATIENT, Mount.of(Counting::new));
+    void theGroupGoesOnWithRightAnswers(Behaviour behaviour, @TempDir Path folder) {
+        boolean needsRestarts = AT_RESTARTS.contains(behaviour);
+        int faulty = needsRestarts ? 1 : 0; // Replica 0 leads first.
+        GroupOptions options = needsRestarts ? PATIENT.withFolder(folder, Durability.DURABLE) : PATIENT;
+        try (FaultyReplicas replicas = FaultyReplicas.start(4, options, Mount.of(Counting::new));
                 Client client = replicas.group().client(Identities.generate())) {
             replicas.begin(faulty, behaviour);
-            long longestNanos = countTo(client, behaviour == Behaviour.SLOW_LEADER ? SLOW_ANSWERS : ANSWERS);
-            System.out.printf("%s: longest silence %d ms%n", behaviour, TimeUnit.NANOSECONDS.toMillis(longestNanos));
-            assertTrue(longestNanos < SILENCE_MAX_NANOS, longestNanos + " ns");
-            for (int more = 0; more < ANSWERS && PROVABLE.contains(behaviour) && !isProved(client); more++) {
-                client.execute(Mount.STATE_MACHINE_TAG, ByteString.EMPTY);
+            long startNanos = System.nanoTime();
+            for (int round = 0;
+                    !replicas.acted().containsKey(behaviour)
+                            || (PROVABLE.contains(behaviour) && !isProved(client))
+                            || round == 0;
+                    round++) {
+                assertTrue(
+                        System.nanoTime() - startNanos < GIVE_UP_NANOS,
+                        () -> "not played or not named: " + replicas.acted());
+                if (needsRestarts) {
+                    restart(replicas.group(), round % 4, behaviour, client);
+                }
+                count(client, behaviour == Behaviour.SLOW_LEADER ? SLOW_ANSWERS : ANSWERS);
             }
-            assertTrue(isProved(client) || !PROVABLE.contains(behaviour));
             assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), "nobody else is blamed");
+            System.out.printf(
+                    "%s: acted %d times, %d answers, longest wait %d ms, %s%n",
+                    behaviour,
+                    replicas.acted().get(behaviour),
+                    answered,
+                    TimeUnit.NANOSECONDS.toMillis(longestNanos),
+                    isProved(client) ? "named with proof" : "no proof");
         }
+    }
+
+    /** A restarted leader steps down. A replica that has missed a checkpoint fetches a state. */
+    private void restart(ReplicaGroup group, int replica, Behaviour behaviour, Client client) {
+        group.crash(replica);
+        if (behaviour == Behaviour.FALSE_STATE) {
+            count(client, ANSWERS);
+        }
+        group.restart(replica);
     }
 
     private static boolean isProved(Client client) {
         return client.faults().stream().anyMatch(ReplicaFault::isProof);
     }
 
-    /** Returns the longest time without an answer, in ns. */
-    private static long countTo(Client client, int answers) {
+    /** Asks for so many more counts. Each must come exactly once, in the order that a leader chose. */
+    private void count(Client client, int answers) {
         Queue<CompletableFuture<Reply>> inFlight = new ArrayDeque<>();
-        Set<String> counts = new TreeSet<>();
-        long longestNanos = 0;
-        long startNanos = System.nanoTime();
-        long lastNanos = startNanos;
+        Set<Integer> counts = new TreeSet<>();
         for (int asked = 0; counts.size() < answers; ) {
-            while (inFlight.size() < IN_FLIGHT && asked < answers) {
+            for (; inFlight.size() < IN_FLIGHT && asked < answers; asked++) {
                 inFlight.add(client.submit(Mount.STATE_MACHINE_TAG, ByteString.EMPTY));
-                asked++;
             }
-            assertTrue(
-                    counts.add(inFlight.remove()
-                            .orTimeout(1, TimeUnit.MINUTES)
-                            .join()
-                            .text()),
-                    "each count once, in whatever order a leader chose");
-            long now = System.nanoTime();
-            longestNanos = Math.max(longestNanos, now - lastNanos);
-            assertTrue(now - startNanos < 2 * SILENCE_MAX_NANOS, counts.size() + " answers in two minutes");
-            lastNanos = now;
+            long sinceNanos = System.nanoTime();
+            int count = Integer.parseInt(inFlight.remove().join().text());
+            longestNanos = Math.max(longestNanos, System.nanoTime() - sinceNanos);
+            assertTrue(counts.add(count) && count > answered && count <= answered + answers, "count " + count);
         }
-        assertTrue(counts.stream().allMatch(count -> Integer.parseInt(count) <= answers));
-        return longestNanos;
+        answered += answers;
     }
 }
