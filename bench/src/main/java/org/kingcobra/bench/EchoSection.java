@@ -63,7 +63,7 @@ final class EchoSection {
                     group.client(Identities.generate()).execute(EchoService.TAG, ByteString.EMPTY), ByteString.EMPTY);
             Pace pace = stage.scale().pace();
             for (BenchRow row : stage.contest(
-                    new Pace(3, pace.windowMillis(), pace.windowMillis()),
+                    new Pace(3, pace.windowMillis(), pace.warmupMillis() / 2),
                     new Entrant("ours-idle", "idle", "windows", EchoSection::sleep))) {
                 Figure used = Figure.of(
                         row.name() + ", CPU time",

@@ -16,7 +16,7 @@ record Scale(Pace pace, int coins, Pace circulationPace, long transfers) {
     static final Scale FULL = new Scale(Pace.LONG, 10_000_000, new Pace(6, 10_000, 10_000), 70_000_000);
     /** Fewer rows, so each gets a longer warm-up. */
     static final Scale TARGETS =
-            new Scale(new Pace(5, 2_500, 12_000), FULL.coins, FULL.circulationPace, FULL.transfers);
+            new Scale(new Pace(5, 2_000, 12_000), FULL.coins, FULL.circulationPace, FULL.transfers);
 
     /** With the values that the command line gives. */
     Scale with(@Nullable Integer windowMillis, @Nullable Integer newCoins, @Nullable Long newTransfers) {

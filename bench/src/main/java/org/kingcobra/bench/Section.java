@@ -8,11 +8,11 @@ import org.kingcobra.bench.measure.BenchRow;
 
 /** The parts of the table, in the order in which they are measured: latency comes after the loads that get its code compiled. */
 enum Section {
+    PIPELINED("(injected|bundled|ours)-1-(0|1024)|baseline-1-0"),
+    BATCH100("(injected|ours)-100-(0|1024)|baseline-100-0"),
+    BATCH1000("(injected|ours)-1000-(0|1024)"),
     TRANSFERS("(injected|baseline|ours)-transfers-(1|4000)"),
     DURABLE("ours-durable-(1|4000)"),
-    BATCH1000("(injected|ours)-1000-(0|1024)"),
-    BATCH100("(injected|ours)-100-(0|1024)|baseline-100-0"),
-    PIPELINED("(injected|bundled|ours)-1-(0|1024)|baseline-1-0"),
     CLOSED("(bundled|ours)-closed-[18]-(0|1024)|baseline-closed-1-0"),
     IDLE("(baseline|ours)-idle"),
     CIRCULATION("ours-circulation-(columns|calls)"),

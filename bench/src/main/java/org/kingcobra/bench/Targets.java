@@ -1,6 +1,7 @@
 package org.kingcobra.bench;
 
 import com.google.protobuf.ByteString;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -121,13 +122,13 @@ final class Targets {
                         "%"));
     }
 
-    /** The time of one call in the fastest round. */
+    /** The CPU time of one call in the fastest round. */
     private static double micros(int calls, IntConsumer call) {
         long least = Long.MAX_VALUE;
         for (int round = 0; round < ROUNDS; round++) {
-            long start = System.nanoTime();
+            long start = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
             IntStream.range(0, calls).forEach(call);
-            least = Math.min(least, System.nanoTime() - start);
+            least = Math.min(least, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - start);
         }
         return least / 1e3 / calls;
     }

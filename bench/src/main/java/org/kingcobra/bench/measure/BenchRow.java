@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -51,9 +52,19 @@ public record BenchRow(
 
     /** CPU time for one operation in the median window; empty where it is not measured. */
     public OptionalDouble cpuMicros() {
+        return medianMicros(CpuTime::nanos);
+    }
+
+    /** As {@link #cpuMicros}, without the JIT compiler. */
+    public OptionalDouble cpuMicrosWithoutCompiler() {
+        return medianMicros(cpu -> cpu.compilerNanos() < 0 ? Window.NOT_MEASURED : cpu.nanos() - cpu.compilerNanos());
+    }
+
+    private OptionalDouble medianMicros(ToLongFunction<CpuTime> nanos) {
         double[] micros = windows.stream()
-                .filter(window -> window.cpuNanos() >= 0 && window.operations() > 0)
-                .mapToDouble(window -> window.cpuNanos() / 1e3 / window.operations())
+                .filter(window -> window.operations() > 0)
+                .mapToDouble(window -> nanos.applyAsLong(window.cpu()) / 1e3 / window.operations())
+                .filter(value -> value >= 0)
                 .toArray();
         return micros.length == 0
                 ? OptionalDouble.empty()

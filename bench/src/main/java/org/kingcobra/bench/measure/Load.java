@@ -1,8 +1,6 @@
 package org.kingcobra.bench.measure;
 
 import com.google.common.base.Suppliers;
-import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.function.Supplier;
 
 /** Keeps something busy for a while. Called by one thread at a time. */
@@ -13,10 +11,9 @@ public interface Load {
 
     /** Runs, and adds the CPU time of this process unless the load has measured its own. */
     default Window measure(long nanos) {
-        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        long before = system.getProcessCpuTime();
+        CpuTime before = CpuTime.now();
         Window window = run(nanos);
-        return window.cpuNanos() >= 0 ? window : window.withCpu(system.getProcessCpuTime() - before);
+        return window.cpu().nanos() >= 0 ? window : window.withCpu(CpuTime.now().since(before));
     }
 
     /** A load that is set up when it first runs. */

@@ -11,9 +11,8 @@ import org.HdrHistogram.AbstractHistogram;
  * @param nanos from the first request to the last answer
  * @param latencyNanos of requests, empty where there are none; not to be changed any more
  * @param allocatedBytes by the measuring thread; negative where that is not looked at
- * @param cpuNanos CPU time of the whole process; negative where it is not measured
  */
-public record Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes, long cpuNanos) {
+public record Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes, CpuTime cpu) {
     /** Stands for bytes or CPU time that were not measured. */
     public static final long NOT_MEASURED = -1;
 
@@ -26,11 +25,11 @@ public record Window(long operations, long nanos, AbstractHistogram latencyNanos
     }
 
     public Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes) {
-        this(operations, nanos, latencyNanos, allocatedBytes, NOT_MEASURED);
+        this(operations, nanos, latencyNanos, allocatedBytes, CpuTime.NONE);
     }
 
-    public Window withCpu(long newCpuNanos) {
-        return new Window(operations, nanos, latencyNanos, allocatedBytes, newCpuNanos);
+    public Window withCpu(CpuTime newCpu) {
+        return new Window(operations, nanos, latencyNanos, allocatedBytes, newCpu);
     }
 
     public double perSecond() {

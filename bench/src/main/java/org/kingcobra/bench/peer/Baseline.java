@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.CpuTime;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Window;
@@ -110,7 +111,7 @@ public final class Baseline implements AutoCloseable {
                     Long.parseLong(fields[2]),
                     latencies,
                     Window.NOT_MEASURED,
-                    Long.parseLong(fields[3]));
+                    new CpuTime(Long.parseLong(fields[3]), Window.NOT_MEASURED));
         } catch (IOException e) {
             throw new LoadFailedException("the baseline in " + checkout + " failed: " + e.getMessage(), e);
         }

@@ -95,6 +95,7 @@ public final class JsonReport {
         }
         json.writeEndArray();
         optional(json, "cpuMicros", row.cpuMicros());
+        optional(json, "cpuMicrosWithoutCompiler", row.cpuMicrosWithoutCompiler());
         optional(json, "p50Millis", row.latencyMillis(50));
         optional(json, "p99Millis", row.latencyMillis(99));
         if (row.isAllocationMeasured()) {

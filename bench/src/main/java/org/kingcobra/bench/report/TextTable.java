@@ -10,7 +10,7 @@ import org.kingcobra.bench.measure.Spread;
 
 /** The report for people: a heading for each kind of load, and a line for each who took part in it. */
 public final class TextTable {
-    private static final String LINE = "  %-26s %12s  %-26s %10s %10s %10s %8s  %s";
+    private static final String LINE = "  %-26s %12s  %-26s %10s %10s %10s %10s %8s  %s";
     private static final double THREE_DIGITS = 100;
     private static final String NONE = "-";
 
@@ -26,6 +26,7 @@ public final class TextTable {
                 "a second",
                 "[min .. max]",
                 "CPU us",
+                "less JIT",
                 "p50 ms",
                 "p99 ms",
                 "B each",
@@ -84,6 +85,7 @@ public final class TextTable {
                 number(rate.median()),
                 "[" + number(rate.min()) + " .. " + number(rate.max()) + "]",
                 decimal(row.cpuMicros()),
+                decimal(row.cpuMicrosWithoutCompiler()),
                 decimal(row.latencyMillis(50)),
                 decimal(row.latencyMillis(99)),
                 bytes(row),

@@ -17,7 +17,8 @@ class JsonReportTest {
                 "p50Millis":1.000447,"p99Millis":1.000447,"ratios":[]},\
                 {"name":"ours-closed-1-0","title":"closed loop, 1 client, 0 B","unit":"operations","parameters":{"clients":1},\
                 "perSecond":{"median":5000.0,"min":4000.0,"max":6000.0},"windowsPerSecond":[4000.0,6000.0],\
-                "cpuMicros":1.5,"p50Millis":2.000895,"p99Millis":2.000895,"ratios":[{"peer":"bundled-closed-1-0",\
+                "cpuMicros":1.5,"cpuMicrosWithoutCompiler":1.0,\
+                "p50Millis":2.000895,"p99Millis":2.000895,"ratios":[{"peer":"bundled-closed-1-0",\
                 "times":{"median":3.0,"min":2.0,"max":4.0}}]},\
                 {"name":"fuse-10","title":"fusions, N 10 tau 2","unit":"fusions",\
                 "perSecond":{"median":2.0E7,"min":2.0E7,"max":2.0E7},"windowsPerSecond":[2.0E7,2.0E7],\

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
+import org.kingcobra.bench.measure.CpuTime;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Windows;
@@ -27,7 +28,7 @@ final class Reports {
                         "ours-closed-1-0",
                         TITLE,
                         "operations",
-                        List.of(Windows.of(4_000, 2).withCpu(6_000_000), Windows.of(6_000, 2)),
+                        List.of(Windows.of(4_000, 2).withCpu(new CpuTime(6_000_000, 2_000_000)), Windows.of(6_000, 2)),
                         List.of(new PeerRatio("bundled-closed-1-0", new Spread(3, 2, 4))))
                 .with(ImmutableMap.of("clients", 1));
         BenchRow fuse = new BenchRow(

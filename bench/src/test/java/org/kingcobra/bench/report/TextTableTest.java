@@ -15,14 +15,14 @@ class TextTableTest {
                 method      2 windows of 1000 ms after 500 ms of warm-up; peers take turns window by window; \
                 ratios are of neighbouring windows
 
-                                                 a second  [min .. max]                   CPU us     p50 ms     p99 ms   B each  \
+                                                 a second  [min .. max]                   CPU us   less JIT     p50 ms     p99 ms   B each  \
                 times its peer [min .. max]
                 closed loop, 1 client, 0 B
-                  bundled-closed-1-0                2,000  [1,000 .. 3,000]                    -      1.000      1.000        -
-                  ours-closed-1-0                   5,000  [4,000 .. 6,000]                1.500      2.001      2.001        -  \
+                  bundled-closed-1-0                2,000  [1,000 .. 3,000]                    -          -      1.000      1.000        -
+                  ours-closed-1-0                   5,000  [4,000 .. 6,000]                1.500      1.000      2.001      2.001        -  \
                 3.00 bundled-closed-1-0 [2.00 .. 4.00]
                 fusions, N 10 tau 2
-                  fuse-10                      20,000,000  [20,000,000 .. 20,000,000]          -          -          -      0.5  \
+                  fuse-10                      20,000,000  [20,000,000 .. 20,000,000]          -          -          -          -      0.5  \
                 2.00 gate [2.00 .. 2.00]
 
                 targets, for two quiet cores
