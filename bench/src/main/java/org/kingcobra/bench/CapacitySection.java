@@ -1,5 +1,6 @@
 package org.kingcobra.bench;
 
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,15 +75,26 @@ final class CapacitySection {
         Load probe = new Pipeline(new Pipeline.Shape(1, 1, PROBE_TRANSFERS), purses.moving(PROBE_TRANSFERS));
         Histogram nanos = new Histogram(Window.LATENCY_DIGITS);
         long probes = Math.min(PROBES, 1 + scale.transfers() / PROBE_TRANSFERS);
+        long longestWithoutPause = 0;
         while (nanos.getTotalCount() < probes) {
             stage.report("measuring checkpoints");
-            nanos.add(probe.run(scale.pace().windowNanos()).latencyNanos());
+            long collectedBefore = collectorMillis();
+            long latency = probe.run(0).latencyNanos().getMaxValue(); // one operation
+            nanos.recordValue(latency);
+            longestWithoutPause = Math.max(longestWithoutPause, collectorMillis() == collectedBefore ? latency : 0);
         }
         long median = nanos.getValueAtPercentile(50);
         stage.note(Figure.of("median of " + nanos.getTotalCount() + " operations, one at a time", median / 1e6, "ms"));
         stage.note(Figure.of("their 99th percentile", nanos.getValueAtPercentile(99) / 1e6, "ms"));
         stage.note(Figure.of("their longest delay beyond the median", (nanos.getMaxValue() - median) / 1e6, "ms")
                 .atMost(DELAY_MILLIS_MAX));
+        stage.note(Figure.of("the same, of those that met no collection", (longestWithoutPause - median) / 1e6, "ms"));
+    }
+
+    private static long collectorMillis() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+                .sum();
     }
 
     private void noteState(ReplicaGroup group) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -15,16 +16,15 @@ import java.util.stream.Stream;
 public record CpuTime(long nanos, long compilerNanos) {
     public static final CpuTime NONE = new CpuTime(Window.NOT_MEASURED, Window.NOT_MEASURED);
 
-    /** Of this process since its start. */
-    static CpuTime now() {
-        return new CpuTime(
-                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime(), ofCompilers());
-    }
-
-    CpuTime since(CpuTime before) {
-        return new CpuTime(
-                nanos - before.nanos,
-                before.compilerNanos < 0 ? Window.NOT_MEASURED : compilerNanos - before.compilerNanos);
+    /** Runs a window, and adds the CPU time of this process unless the window has its own. */
+    static Window addedTo(Supplier<Window> run) {
+        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        long compilersBefore = ofCompilers(); // slow, so outside the measured time
+        long before = system.getProcessCpuTime();
+        Window window = run.get();
+        long used = system.getProcessCpuTime() - before;
+        long compilers = compilersBefore < 0 ? Window.NOT_MEASURED : ofCompilers() - compilersBefore;
+        return window.cpu().equals(NONE) ? window.withCpu(new CpuTime(used, compilers)) : window;
     }
 
     private static long ofCompilers() {

@@ -11,9 +11,7 @@ public interface Load {
 
     /** Runs, and adds the CPU time of this process unless the load has measured its own. */
     default Window measure(long nanos) {
-        CpuTime before = CpuTime.now();
-        Window window = run(nanos);
-        return window.cpu().nanos() >= 0 ? window : window.withCpu(CpuTime.now().since(before));
+        return CpuTime.addedTo(() -> run(nanos));
     }
 
     /** A load that is set up when it first runs. */
