@@ -282,7 +282,7 @@ public final class ReplyCollector {
 
         /**
          * The answer, if the replica has not told it before. The same under another signature is another answer: one of them may be damaged,
-         * or be signed badly to hide the other. Whoever tells too much has its first answer forgotten for it.
+         * or be signed badly to hide the other. A replica that sends too many loses its oldest.
          */
         Optional<ReplicaAnswer> add(int replica, SignedReply reply) {
             List<ReplicaAnswer> own = byReplica.computeIfAbsent(replica, unused -> new ArrayList<>());
@@ -332,12 +332,17 @@ public final class ReplyCollector {
             return false;
         }
 
-        /** Whether all tell of one batch, and the same of it. */
+        /** Whether all answers that name a batch name the same one, and agree on it. */
         boolean areAtOnePosition() {
+            Position common = null;
             for (List<ReplicaAnswer> own : byReplica.values()) {
-                if (!own.isEmpty()) {
-                    Position first = own.get(0).position;
-                    return countSenders(answer -> !answer.position.equals(first)) == 0;
+                for (ReplicaAnswer answer : own) {
+                    if (answer.sequence() != SignedReplies.NO_BATCH) {
+                        if (common != null && !common.equals(answer.position)) {
+                            return false;
+                        }
+                        common = answer.position;
+                    }
                 }
             }
             return true;
