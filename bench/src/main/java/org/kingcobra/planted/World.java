@@ -10,7 +10,7 @@ public interface World {
     /**
      * Runs the schedule that the default generator draws.
      *
-     * @return nothing, or the replay string and behind it what it violates, a line each
+     * @return nothing, or the replay string and after it what it violates, a line each
      */
     List<String> violated(long scheduleSeed, int replicas);
 

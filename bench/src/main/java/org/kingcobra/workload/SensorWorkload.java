@@ -25,7 +25,7 @@ import org.kingcobra.sim.workload.Workload;
 /** Sensors of one quantity. As many of them lie as the channel tolerates: the last ones, in whatever way comes to their mind. */
 public final class SensorWorkload implements Workload {
     private static final String CHANNEL = "room";
-    /** Behind the last lie that is legal, there are some that are not. */
+    /** After the last lie that is legal, there are some that are not. */
     private static final long REACH = 2 * Measurand.RANGE;
 
     private static final long DEADLINE_MICROS = 1_000_000;

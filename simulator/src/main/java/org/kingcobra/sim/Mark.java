@@ -8,7 +8,7 @@ public enum Mark {
     DECIDED,
     /** A new leader's SYNC. */
     LEADER_CHANGED,
-    /** Behind one or more that did not start: the next leader failed too. */
+    /** After one or more that did not start: the next leader failed too. */
     LEADER_CHANGED_TWICE,
     CHECKPOINT_SIGNED,
     STATE_TRANSFERRED,

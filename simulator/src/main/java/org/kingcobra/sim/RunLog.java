@@ -47,7 +47,7 @@ final class RunLog {
         trace.add(now(), event.code, node, first, second);
     }
 
-    /** Whoever sent it, and whatever in the place of the sender. */
+    /** Every message on the network, also those that a faulty replica sends. */
     void passed(int from, int to, SimMessage message) {
         add(TraceEvent.PASSED, from, to, fingerprint.of(message));
     }

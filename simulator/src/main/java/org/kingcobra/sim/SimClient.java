@@ -198,7 +198,7 @@ final class SimClient {
 
     private void ask() {
         thinking = false;
-        if (role.actor().restarts()) { // whoever was asked may answer, and nobody listens
+        if (role.actor().restarts()) { // replicas may answer, and nobody listens
             questions.clear();
             reading = Optional.empty();
             core = newCore(core.nextNumber());

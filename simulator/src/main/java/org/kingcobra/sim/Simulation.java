@@ -138,7 +138,7 @@ public final class Simulation {
 
     /**
      * D: until then, after faults have ended, every operation ends, Byzantine seats or not (I9). Where the timeout has doubled as far as
-     * it does, f Byzantine leaders in a row use it up, each once; before them a replica that has just been installed may, and behind them a
+     * it does, f Byzantine leaders in a row use it up, each once; before them a replica that has just been installed may, and after them a
      * correct one has as long.
      */
     private static long deadlineMicros(Scenario scenario) {

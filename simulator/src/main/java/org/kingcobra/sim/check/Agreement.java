@@ -113,7 +113,7 @@ final class Agreement implements Check {
                     atMicros,
                     seat,
                     sequence,
-                    "replica " + seat + " stands behind a history that no correct replica executed");
+                    "replica " + seat + " stands after a history that no correct replica executed");
         }
     }
 
@@ -155,7 +155,7 @@ final class Agreement implements Check {
             }
             return ones.size() == others.size()
                     ? "replica " + other.seat() + " executed the same batch as replica " + one.seat()
-                            + ", behind another history"
+                            + ", after another history"
                     : "replica " + other.seat() + " answered " + others.size() + " times to the same batch, replica "
                             + one.seat() + " " + ones.size() + " times";
         }

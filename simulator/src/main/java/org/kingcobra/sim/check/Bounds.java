@@ -6,7 +6,7 @@ import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
 
 /**
  * I13: what others can make a correct replica keep stays within what the settings allow. Who starts again from the older of its two
- * snapshots has its votes behind the newer one as well, until it has come to that again.
+ * snapshots has its votes after the newer one as well, until it has come to that again.
  */
 final class Bounds implements Check {
     private final Facts facts;

@@ -76,7 +76,7 @@ final class ClientChecks {
     }
 
     /**
-     * I7 for what is ordered: the order is total, so it is enough that no operation stands behind one that was asked for after it had
+     * I7 for what is ordered: the order is total, so it is enough that no operation stands after one that was asked for after it had
      * ended. Linear in the number of operations, but for sorting.
      */
     static final class RealTimeOrder implements Check {

@@ -13,10 +13,10 @@ import org.kingcobra.sim.kernel.SimDisk.DiskUse;
  * I13 of disks: what is not needed any more goes, and what is needed is not written over and over.
  *
  * <p>A checkpoint is settled when a sync is confirmed that was asked for after it had become stable on a disk that took writes. Then
- * a log needs two snapshots and the records behind the older one; a replica votes at most 2K + W, that is three checkpoints, beyond
+ * a log needs two snapshots and the records after the older one; a replica votes at most 2K + W, that is three checkpoints, beyond
  * a stable one, and does so before it begins another file for that: nothing of it was begun before the checkpoint that settled four
  * before, but for pages of the state, of which the files that one snapshot needs hold twice as much as the largest of them at most. What a
- * crash leaves may be older until as many have settled behind the last checkpoint before it. On a disk that is full
+ * crash leaves may be older until as many have settled after the last checkpoint before it. On a disk that is full
  * or fails, or before its syncs, nothing settles and nothing has to go.
  */
 final class DiskBounds implements Check {
@@ -127,7 +127,7 @@ final class DiskBounds implements Check {
                         seat,
                         use,
                         "one of which is from " + use.oldestMicros() + " us, before the checkpoint at " + behind
-                                + ", behind which " + (SETTLED_NEEDED - 1) + " have settled");
+                                + ", after which " + (SETTLED_NEEDED - 1) + " have settled");
             }
         }
         expect(atMicros, seat, use, allowed(disk, here, behind));

@@ -9,7 +9,7 @@ import java.util.List;
  * Something that must never be.
  *
  * @param invariant I1 to I21, or I0 for a bug of our own that stopped somebody
- * @param node where it was seen: a seat, or a client behind the seats; {@link #NOWHERE} if at no single one
+ * @param node where it was seen: a seat, or a client after the seats; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it is about; 0 if about none
  * @param what one sentence
  */

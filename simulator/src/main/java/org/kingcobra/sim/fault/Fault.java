@@ -8,7 +8,7 @@ import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /**
- * One thing that goes wrong. Seats are numbered from 0; nodes are the seats and behind them the clients. Text form: the kind's
+ * One thing that goes wrong. Seats are numbered from 0; nodes are the seats and after them the clients. Text form: the kind's
  * code and its fields with commas between, as in {@code crash,2,1500}.
  */
 public sealed interface Fault {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
-/** For each fault some that do less, the mildest first; whoever tries them again and again comes to an end. */
+/** For each fault some that do less, the mildest first; a caller that tries them again and again comes to an end. */
 public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
     /** Round enough for people. */
     private static final long SHORT_MICROS = 1_000;

@@ -102,7 +102,7 @@ public final class FaultPlans {
 
     /** Single faults of each kind; they shrink towards the first node, the first moment and the mildest form. */
     static final class FaultArbitraries {
-        /** Those that may misbehave, behind the first: that one is honest, whoever else is there. */
+        /** Those that may misbehave, after the first: that one is honest in every plan. */
         private static final int CLIENTS = 2;
 
         private static final int LOSS_MAX_PPM = 300_000;

@@ -124,7 +124,7 @@ final class FaultWords implements Fault.Cases<String> {
             return String.format(Locale.ROOT, "%d.%06d s", micros / MICROS_PER_SECOND, micros % MICROS_PER_SECOND);
         }
 
-        /** Clients are numbered behind the replicas. */
+        /** Clients are numbered after the replicas. */
         static String node(int node, int replicas) {
             if (node < 0) {
                 return "the group";

@@ -13,7 +13,7 @@ import org.kingcobra.sim.timeline.Timeline.Moment.Kind;
 final class Rows {
     /** Ordinary moments on one page. */
     static final int ORDINARY_MAX = 1_500;
-    /** Of them so many behind the violation. */
+    /** Of them so many after the violation. */
     private static final int ORDINARY_BEHIND = 200;
 
     private Rows() {}

@@ -214,7 +214,7 @@ public final class Timeline implements Observer {
     /**
      * Something that a node did, or that was done to it.
      *
-     * @param node as on the network: seats, and behind them clients
+     * @param node as on the network: seats, and after them clients
      */
     record Moment(long atMicros, int node, Kind kind, String what) {
         /** How it is shown. */
