@@ -2,6 +2,7 @@ package org.kingcobra.sim.junit;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,7 @@ final class SeparateClasses extends ClassLoader {
         registerAsParallelCapable();
     }
 
-    private static final Set<String> SHARED = Set.of(placeOf(StateMachine.class), placeOf(Workload.class));
+    private static final Set<String> SHARED = ImmutableSet.of(placeOf(StateMachine.class), placeOf(Workload.class));
 
     /** In archives alone: a test may have a package of the same name. */
     private static final List<String> SHARED_PACKAGES = List.of(
