@@ -5,11 +5,20 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Who may know the bare artifact, and that measuring knows nothing of what is measured. */
 @AnalyzeClasses(packages = "org.kingcobra", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -43,6 +52,17 @@ class ArchitectureTest {
                     "are of the command line", slice -> slice.getNamePart(1).matches("(cli|demo|workload|planted).*")))
             .should()
             .beFreeOfCycles();
+
+    @ArchTest
+    static void oneSimpleNameIsOneClass(JavaClasses all) {
+        Map<String, List<String>> packages = all.stream()
+                .filter(type -> type.isTopLevelClass()
+                        && !type.getName().matches(".*(\\.wire\\..*|jmh_generated.*|package-info)"))
+                .collect(groupingBy(
+                        JavaClass::getSimpleName, TreeMap::new, mapping(JavaClass::getPackageName, toList())));
+        packages.values().removeIf(found -> found.size() == 1);
+        assertEquals(Map.of(), packages);
+    }
 
     /** Decision 0008. */
     @ArchTest

@@ -18,7 +18,7 @@ class SimReaderTest {
     private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
     private static final long HOUR_MICROS = 3_600_000_000L;
     private static final long MINUTE_MICROS = 60_000_000L;
-    private static final int FORGETFUL = 2;
+    private static final int AMNESIAC = 2;
 
     private final SimGroup group = new SimGroup(
             3,
@@ -64,20 +64,20 @@ class SimReaderTest {
         group.observe(new Observer() {
             @Override
             public void sent(long atMicros, int from, int to, SimMessage message) {
-                SimReplica forgetful = group.replica(FORGETFUL);
-                boolean isUnseated = !forgetful.isCrashed() && !forgetful.isSeatedAnew() && atMicros > 30_000;
-                if (message instanceof SimMessage.Read && to == FORGETFUL && isUnseated) {
+                SimReplica amnesiac = group.replica(AMNESIAC);
+                boolean isUnseated = !amnesiac.isCrashed() && !amnesiac.isSeatedAnew() && atMicros > 30_000;
+                if (message instanceof SimMessage.Read && to == AMNESIAC && isUnseated) {
                     counts[0]++;
-                } else if (message instanceof SimMessage.ReadAnswer && from == FORGETFUL && isUnseated) {
+                } else if (message instanceof SimMessage.ReadAnswer && from == AMNESIAC && isUnseated) {
                     answeredUnseated.add("at " + atMicros);
-                } else if (message instanceof SimMessage.ReadAnswer && from == FORGETFUL && atMicros > 30_000) {
+                } else if (message instanceof SimMessage.ReadAnswer && from == AMNESIAC && atMicros > 30_000) {
                     counts[1]++;
                 }
             }
         });
         group.after(30_000, () -> {
-            group.crash(FORGETFUL);
-            group.restart(FORGETFUL, DiskOutcome.LOST_DIRECTORY);
+            group.crash(AMNESIAC);
+            group.restart(AMNESIAC, DiskOutcome.LOST_DIRECTORY);
         });
         runWell();
         assertEquals(List.of(), answeredUnseated);

@@ -304,8 +304,8 @@ public final class Stage {
     }
 
     /** Goes on until a replica that forgot its votes has a seat again, clients finished or not. */
-    public Stage runUntilSeatedAnew(int seat, long patienceMicros) {
-        long until = group.nowMicros() + patienceMicros;
+    public Stage runUntilSeatedAnew(int seat, long timeoutMicros) {
+        long until = group.nowMicros() + timeoutMicros;
         while (!isSeatedAnew(seat) && group.nowMicros() < until) {
             group.settle(group.nowMicros() + STEP_MICROS);
         }

@@ -33,7 +33,7 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             "what is fused is within what honest sensors have read, and holds the truth if all were heard",
             "what others can make a replica keep is bounded",
             "equal seeds give equal runs",
-            "what an honest replica signs keeps what it has promised",
+            "what an honest replica signs keeps what it has promised, and it can prove each decision that it sends",
             "agreed time is the one that the ordered readings give",
             "a service refuses what it cannot do: it does not throw, and a refusal changes nothing",
             "correct replicas judge a batch alike, and begin a membership together",
