@@ -9,7 +9,7 @@ import java.util.List;
  * Something that must never be.
  *
  * @param invariant I1 to I21, or I0 for a bug of our own that stopped somebody
- * @param node where it was seen: a seat, or a client behind the seats; {@link #NOWHERE} if at no single one
+ * @param node where it was seen: a seat, or a client after the seats; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it is about; 0 if about none
  * @param what one sentence
  */
@@ -33,7 +33,7 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             "what is fused is within what honest sensors have read, and holds the truth if all were heard",
             "what others can make a replica keep is bounded",
             "equal seeds give equal runs",
-            "what an honest replica signs keeps what it has promised",
+            "what an honest replica signs keeps what it has promised, and it can prove each decision that it sends",
             "agreed time is the one that the ordered readings give",
             "a service refuses what it cannot do: it does not throw, and a refusal changes nothing",
             "correct replicas judge a batch alike, and begin a membership together",
