@@ -187,4 +187,29 @@ class DrawnSchedulesTest {
         assertEquals(0, report.faults().size());
         assertTrue(report.virtualMicros() > 150_000);
     }
+
+    /** Client 1 signs a write under the number that its ordered read gets later. */
+    @Test
+    void aClientThatReusesItsNumbersIsPromisedNothingOfAnOrderedRead() {
+        assertEquals(
+                List.of(),
+                Simulation.run(Scenario.parse(
+                                "v1:4:-9059172827634875292:register:2.2.2.3000.16.500000.250000.2500000+5000.16384.0:4.25.4.5909"
+                                        + "09:6500000:within:links,0-ever,100,300,10000,100000,0+twins,0,0-ever+oneway,1691792-1707412,0.1"
+                                        + ",0.2+clog,1692033-4437631,0,1+clog,1692033-4438598,0,2+clog,1692033-4437325,0,3+oneway,2844585-"
+                                        + "2850361,0,0.1.2.3+oneway,1692657-1718714,0.2,2+clog,4683578-4749155,0,1+clog,4683578-4764687,0,"
+                                        + "2+clog,4683578-4749329,0,3+links,1709269-1714676,0,30000,100000,100000,100000+oneway,3344911-80"
+                                        + "57529,2.3,2+client,2,3845835-4226060,GAPS+client,3,4337833-4367105,FLOODING+client,1,2709433-39"
+                                        + "41591,FLOODING+links,2693116-2735403,1000,100,0,500000,0+clog,613852-673648,1,0+clog,613852-709"
+                                        + "362,1,2+clog,613852-634434,1,3"))
+                        .violations());
+    }
+
+    /** A run that still waited for that client would never check whether the replicas converge. */
+    @Test
+    void aRunEndsWhenAClientCrashesWithItsLastOperationUnsent() {
+        Scenario scenario = Simulation.generate(13, 4, "market");
+        long afterHealMicros = Simulation.run(scenario).virtualMicros() - scenario.healAtMicros();
+        assertTrue(afterHealMicros < 256 * scenario.settings().leaderTimeoutMicros(), "it ran until its deadline");
+    }
 }

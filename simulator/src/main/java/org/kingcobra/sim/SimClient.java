@@ -215,6 +215,7 @@ final class SimClient {
         }
         List<RequestedOperation> operations = role.actor().next();
         if (operations.isEmpty()) {
+            endIfDone(); // a restart may have dropped its last operations
             return; // an answer will tell it how to go on
         }
         latest = operations;
@@ -343,6 +344,8 @@ final class SimClient {
             Reply reply = answered.replies().get(i);
             if (caller.equals(READER)) {
                 world.readFailed();
+                // A dishonest client may have signed another operation under this number, and get its reply.
+                reading = reading.filter(read -> honest);
                 endRead(reply);
             } else {
                 caller.question().replies.set(caller.index(), Optional.of(reply));
