@@ -100,8 +100,8 @@ final class OrderingBugs {
                         "a WRITE is sent before the log holds it",
                         in(
                                 "Voting",
-                                "state.emit(new Effect.Append(new LogRecord.Wrote(write, batch.get())));\n        state.broadcast(new Message.Cast(write));",
-                                "state.broadcast(new Message.Cast(write));\n        state.emit(new Effect.Append(new LogRecord.Wrote(write, batch.get())));")),
+                                "state.emit(new Effect.Append(new LogRecord.Wrote(write, batch.get())));\n        state.broadcast(new Message.VoteMessage(write));",
+                                "state.broadcast(new Message.VoteMessage(write));\n        state.emit(new Effect.Append(new LogRecord.Wrote(write, batch.get())));")),
                 bug(
                         "checkpoint-leaves-before-its-decisions",
                         "a CHECKPOINT is sent before the log holds what led to it",

@@ -131,7 +131,7 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     }
 
     @Override
-    public void cast(Message.Cast message) {
+    public void vote(Message.VoteMessage message) {
         mix(6).mix(message.vote());
     }
 

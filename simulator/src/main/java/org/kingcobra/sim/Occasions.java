@@ -36,7 +36,7 @@ final class Occasions implements Message.Visitor {
     }
 
     @Override
-    public void cast(Message.Cast message) {
+    public void vote(Message.VoteMessage message) {
         last = message.vote().kind() == SignedKind.ACCEPT ? Occasion.ACCEPTS : Occasion.WRITES;
     }
 

@@ -37,7 +37,7 @@ public sealed interface SimMessage {
         return (message, random) -> message.corrupted(random)
                 .filter(changed -> !(areTrusted
                         && changed instanceof Ordering ordering
-                        && ordering.message() instanceof Message.Cast));
+                        && ordering.message() instanceof Message.VoteMessage));
     }
 
     /** A message of this kind from bytes. */

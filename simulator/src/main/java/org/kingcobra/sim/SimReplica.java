@@ -111,10 +111,10 @@ final class SimReplica {
         Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
         if (start.isPresent()) {
             runs++;
-            latestIncarnation = start.get().life().nonce();
+            latestIncarnation = start.get().incarnation().nonce();
             wakeAtMicros = Long.MAX_VALUE;
             group.tell(watcher ->
-                    watcher.began(group.nowMicros(), seat, start.get().life()));
+                    watcher.began(group.nowMicros(), seat, start.get().incarnation()));
             node = Optional.of(new ReplicaNode(parts, new World(runs), start.get()));
             node().start(clock.nowMicros());
             inbox.forget();
@@ -142,7 +142,7 @@ final class SimReplica {
 
     /** Whether it has noticed that it forgot its votes, and was given a seat since. */
     boolean isSeatedAnew() {
-        return node.filter(running -> running.isLaterLife() && running.takesPart())
+        return node.filter(running -> running.isLaterIncarnation() && running.takesPart())
                 .isPresent();
     }
 

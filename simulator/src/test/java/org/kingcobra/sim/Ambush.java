@@ -101,7 +101,7 @@ public final class Ambush implements Observer {
     }
 
     private static boolean isVote(Message message, SignedKind kind) {
-        return message instanceof Message.Cast cast && cast.vote().kind() == kind;
+        return message instanceof Message.VoteMessage cast && cast.vote().kind() == kind;
     }
 
     private boolean leads(long regency) {

@@ -62,13 +62,13 @@ class FingerprintTest {
                         new Vote(SignedKind.WRITE, SLOT, OTHER, 1, text("signed")),
                         new Vote(SignedKind.WRITE, SLOT, DIGEST, 2, text("signed")),
                         new Vote(SignedKind.WRITE, SLOT, DIGEST, 1, text("forged!!")))
-                .map(vote -> new SimMessage.Ordering(new Message.Cast(vote))));
+                .map(vote -> new SimMessage.Ordering(new Message.VoteMessage(vote))));
     }
 
     @Test
     void ofWhatReplicasSayTypeAndContentsCount() {
         allDiffer(Stream.<Message>of(
-                        new Message.Cast(VOTE),
+                        new Message.VoteMessage(VOTE),
                         new Message.Stop(VOTE),
                         new Message.Checkpoint(VOTE),
                         new Message.Propose(VOTE, BATCH),

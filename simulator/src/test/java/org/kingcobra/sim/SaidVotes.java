@@ -37,7 +37,7 @@ final class SaidVotes implements Observer {
     private void said(int from, Message message) {
         if (message instanceof Message.Propose propose) {
             said(from, propose.vote());
-        } else if (message instanceof Message.Cast cast) {
+        } else if (message instanceof Message.VoteMessage cast) {
             said(from, cast.vote());
         } else if (message instanceof Message.Stop) {
             stopped.add(from);

@@ -45,7 +45,7 @@ final class Collusion implements Misbehaviour {
             return List.of(
                     proposed(propose).<Message>map(split -> split.told(to)).orElse(honest));
         }
-        if (honest instanceof Message.Cast cast && seat.isOwn(cast.vote())) {
+        if (honest instanceof Message.VoteMessage cast && seat.isOwn(cast.vote())) {
             Vote vote = cast.vote();
             return plot.at(vote.slot())
                     .map(split -> voted(split, vote.kind(), to))

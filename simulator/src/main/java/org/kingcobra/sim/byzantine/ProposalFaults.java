@@ -48,7 +48,7 @@ final class ProposalFaults {
                 Slot slot = propose.vote().slot();
                 return isNeeded(to) ? List.of(seat.propose(slot, proposal(slot, propose.batch()))) : Seat.nothing();
             }
-            if (honest instanceof Message.Cast cast && seat.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
+            if (honest instanceof Message.VoteMessage cast && seat.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
                 return Seat.nothing();
             }
             return honest instanceof Message.StopData stopData

@@ -76,7 +76,7 @@ final class Seat {
     }
 
     Message cast(SignedKind kind, Slot slot, Digest digest) {
-        return new Message.Cast(sign(kind, slot, digest));
+        return new Message.VoteMessage(sign(kind, slot, digest));
     }
 
     Message.Propose propose(Slot slot, Batch batch) {

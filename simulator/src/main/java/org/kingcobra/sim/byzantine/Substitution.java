@@ -75,7 +75,7 @@ final class Substitution implements Misbehaviour {
         if (honest instanceof Message.Propose propose && seat.isOwn(propose.vote())) {
             return proposed(to, propose);
         }
-        if (honest instanceof Message.Cast cast && seat.isOwn(cast.vote())) {
+        if (honest instanceof Message.VoteMessage cast && seat.isOwn(cast.vote())) {
             Vote vote = cast.vote();
             return List.of(told(to, vote.slot())
                     .map(made ->

@@ -292,7 +292,8 @@ final class TransferFaults {
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            boolean decides = honest instanceof Message.Cast cast && cast.vote().kind() == SignedKind.ACCEPT;
+            boolean decides =
+                    honest instanceof Message.VoteMessage cast && cast.vote().kind() == SignedKind.ACCEPT;
             if (decides && late.has(to)) {
                 return Seat.nothing();
             }

@@ -24,7 +24,7 @@ final class VoteFaults {
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (!(honest instanceof Message.Cast cast) || !seat.isOwn(cast.vote())) {
+            if (!(honest instanceof Message.VoteMessage cast) || !seat.isOwn(cast.vote())) {
                 return List.of(honest);
             }
             Vote vote = cast.vote();

@@ -16,7 +16,7 @@ public final class Votes {
         if (message instanceof Message.ProposeDigests propose) {
             return Optional.of(propose.vote());
         }
-        if (message instanceof Message.Cast cast) {
+        if (message instanceof Message.VoteMessage cast) {
             return Optional.of(cast.vote());
         }
         if (message instanceof Message.Stop stop) {
@@ -42,8 +42,8 @@ public final class Votes {
         if (message instanceof Message.ProposeDigests propose) {
             return new Message.ProposeDigests(vote, propose.envelopes());
         }
-        if (message instanceof Message.Cast) {
-            return new Message.Cast(vote);
+        if (message instanceof Message.VoteMessage) {
+            return new Message.VoteMessage(vote);
         }
         if (message instanceof Message.Stop) {
             return new Message.Stop(vote);

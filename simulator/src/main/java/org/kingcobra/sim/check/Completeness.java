@@ -94,7 +94,7 @@ final class Completeness implements Check {
 
     @Override
     public void heard(long atMicros, int seat, Message message) {
-        if (message instanceof Message.Cast cast) {
+        if (message instanceof Message.VoteMessage cast) {
             heard(atMicros, seat, cast.vote());
         } else if (message instanceof Message.Propose propose && isLeaders(propose)) {
             proposed(atMicros, seat, propose.vote(), propose.batch());

@@ -69,7 +69,7 @@ public record Facts(
 
     /** One for each checkpoint on that way, and the one that it begins with; for others the newest two, and one that each is taking. */
     long statesMax() {
-        return openMax() / settings.checkpointInterval() + 1 + TransferSettings.donationsMax(replicas);
+        return openMax() / settings.checkpointInterval() + 1 + TransferSettings.snapshotsMax(replicas);
     }
 
     /** What can be seen of a group's seats at the moment. */

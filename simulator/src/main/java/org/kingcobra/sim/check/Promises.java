@@ -189,7 +189,7 @@ final class Promises implements Check {
         incarnation.records().forEach(entry -> entry.match(recalled));
         long stable =
                 incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
-        long membership = incarnation.seats().membership();
+        long membership = incarnation.roster().membership();
         if (facts.isCorrect(seat) && !incarnation(seat).equals(incarnation.nonce())) {
             violate(atMicros, seat, "it takes itself for amnesiac, and its disk has kept everything");
         }

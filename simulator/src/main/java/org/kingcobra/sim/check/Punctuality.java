@@ -129,7 +129,7 @@ final class Punctuality implements Check {
             votes(seat, propose.vote());
         } else if (message instanceof Message.ProposeDigests propose) {
             votes(seat, propose.vote());
-        } else if (message instanceof Message.Cast cast) {
+        } else if (message instanceof Message.VoteMessage cast) {
             votes(seat, cast.vote());
         } else if (message instanceof Message.Stop stop && stop.vote().replica() == seat) {
             stops(atMicros, seat, stop.vote().slot());

@@ -139,16 +139,17 @@ class MisbehaviourTest {
         assertEquals(List.of(told), misbehaviour.instead(2, honest));
         assertEquals(List.of(), misbehaviour.instead(3, honest));
         Digest value = told.vote().digest();
-        Message.Cast own = new Message.Cast(place.vote(Alone.FAULTY, SignedKind.WRITE, slot, value));
+        Message.VoteMessage own = new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.WRITE, slot, value));
         assertEquals(List.of(), misbehaviour.instead(1, own));
-        misbehaviour.heard(1, new Message.Cast(write(place, 1, 0, value)));
-        misbehaviour.heard(2, new Message.Cast(write(place, 2, 0, value)));
+        misbehaviour.heard(1, new Message.VoteMessage(write(place, 1, 0, value)));
+        misbehaviour.heard(2, new Message.VoteMessage(write(place, 2, 0, value)));
         assertEquals(List.of(), locksShown(place, misbehaviour, 1));
         assertEquals(List.of(value.bytes()), locksShown(place, misbehaviour, 2));
         Slot next = new Slot(0, 1, 5);
-        Message.Cast helpful = new Message.Cast(place.vote(Alone.FAULTY, SignedKind.ACCEPT, next, NEW));
+        Message.VoteMessage helpful = new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.ACCEPT, next, NEW));
         assertEquals(List.of(), misbehaviour.instead(1, helpful), "it would be decided");
-        Message.Cast harmless = new Message.Cast(place.vote(Alone.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
+        Message.VoteMessage harmless =
+                new Message.VoteMessage(place.vote(Alone.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
         assertEquals(List.of(harmless), misbehaviour.instead(1, harmless));
     }
 
@@ -184,8 +185,8 @@ class MisbehaviourTest {
     void aFalseStopDataForgetsLocksShowsOldOnesAndClaimsLessOrMore() throws InvalidProtocolBufferException {
         Alone place = new Alone(1, 4);
         FalseStopData misbehaviour = new FalseStopData(new Seat(place));
-        misbehaviour.heard(1, new Message.Cast(write(place, 1, 0, OLD)));
-        misbehaviour.heard(2, new Message.Cast(write(place, 2, 0, OLD)));
+        misbehaviour.heard(1, new Message.VoteMessage(write(place, 1, 0, OLD)));
+        misbehaviour.heard(2, new Message.VoteMessage(write(place, 2, 0, OLD)));
         SignedStopData honest = stopData(place, Alone.FAULTY);
         TreeSet<String> told = new TreeSet<>();
         for (int i = 0; i < DRAWS; i++) {
@@ -261,8 +262,8 @@ class MisbehaviourTest {
             assertTrue(
                     said.containsAll(List.of(
                             new Message.Propose(propose, Batch.EMPTY),
-                            new Message.Cast(write),
-                            new Message.Cast(accept))),
+                            new Message.VoteMessage(write),
+                            new Message.VoteMessage(accept))),
                     said::toString);
         }
     }

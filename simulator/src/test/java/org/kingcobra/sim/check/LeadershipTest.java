@@ -45,7 +45,7 @@ class LeadershipTest {
         Vote vote = told.membership
                 .numbered(slot.membership())
                 .sign(seat, told.replicas.get(seat), SignedKind.WRITE, slot, Digest.ZERO);
-        told.checks.said(told.nowMicros, seat, new Message.Cast(vote));
+        told.checks.said(told.nowMicros, seat, new Message.VoteMessage(vote));
     }
 
     private void judge(int seat, Verdict verdict) {

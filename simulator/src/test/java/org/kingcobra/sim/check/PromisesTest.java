@@ -37,7 +37,7 @@ class PromisesTest {
 
     private void say(Vote... votes) {
         for (Vote vote : votes) {
-            told.checks.said(told.nowMicros, vote.replica(), new Message.Cast(vote));
+            told.checks.said(told.nowMicros, vote.replica(), new Message.VoteMessage(vote));
         }
     }
 

@@ -147,6 +147,6 @@ class ReportsTest {
     }
 
     private void hear(int seat, Vote vote) {
-        told.checks.heard(told.nowMicros, seat, new Message.Cast(vote));
+        told.checks.heard(told.nowMicros, seat, new Message.VoteMessage(vote));
     }
 }

@@ -85,7 +85,7 @@ class AgreementScenariosTest {
     }
 
     private static Message cast(Stage stage, int from, SignedKind kind, Slot slot, ByteString envelope) {
-        return new Message.Cast(
+        return new Message.VoteMessage(
                 stage.signed(from, kind, slot, Batch.of(List.of(envelope)).digest()));
     }
 

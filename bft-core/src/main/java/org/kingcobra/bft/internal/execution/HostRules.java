@@ -62,7 +62,7 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
     }
 
     /** Sequences between two REJOINs of one seat. The changes of all seats fill n windows of them at most. */
-    long lifeSequences(int seats) {
+    long rejoinSequences(int seats) {
         return checkpointInterval + (long) seats * window;
     }
 }

@@ -15,7 +15,7 @@ import org.kingcobra.bft.state.Codec;
 
 /**
  * Who is a member, as replicated state: the membership before the last change, the one after it, and when each seat last began a
- * new life.
+ * new incarnation.
  *
  * @param before in charge of everything that {@code last} is not
  * @param last the newest; the same as {@code before} until there was a change
@@ -42,7 +42,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
             return Optional.of(HostStatus.REJOINED_ALREADY);
         }
         long earlier = rejoinedAt.get(seat);
-        if (earlier > 0 && sequence - earlier < rules.lifeSequences(rejoinedAt.size())) {
+        if (earlier > 0 && sequence - earlier < rules.rejoinSequences(rejoinedAt.size())) {
             return Optional.of(HostStatus.REJOINED_TOO_SOON);
         }
         boolean isPending = sequence < last.firstSequence();
@@ -93,7 +93,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
      *
      * @param id counts the memberships of a group, from 0
      * @param firstSequence the first that it decides
-     * @param nonces of each seat the life that is a member; empty for the first life
+     * @param nonces of each seat the incarnation that is a member; empty for the first incarnation
      */
     public record MembershipChange(long id, long firstSequence, List<ByteString> nonces) {
         public MembershipChange {

@@ -19,10 +19,10 @@ public sealed interface Event {
     /**
      * A delivered batch was executed.
      *
-     * @param nextSeats the membership that a command of the batch has ordered
+     * @param nextRoster the membership that a command of the batch has ordered
      * @param waitingOn digests of the batch's envelopes that stay pending
      */
-    record Executed(long sequence, Optional<Roster> nextSeats, List<Digest> waitingOn) implements Event {
+    record Executed(long sequence, Optional<Roster> nextRoster, List<Digest> waitingOn) implements Event {
         @Override
         public void visit(Visitor visitor) {
             visitor.executed(this);
@@ -40,10 +40,10 @@ public sealed interface Event {
     /**
      * The state is now that of a checkpoint.
      *
-     * @param seats the membership that decides what follows, by that state
-     * @param nextSeats the one after it, if that was ordered already
+     * @param roster the membership that decides what follows, by that state
+     * @param nextRoster the one after it, if that was ordered already
      */
-    record Restored(Certificate checkpoint, Roster seats, Optional<Roster> nextSeats) implements Event {
+    record Restored(Certificate checkpoint, Roster roster, Optional<Roster> nextRoster) implements Event {
         @Override
         public void visit(Visitor visitor) {
             visitor.restored(this);

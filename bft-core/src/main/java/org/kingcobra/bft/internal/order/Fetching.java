@@ -180,8 +180,8 @@ final class Fetching {
                 instance.proposal(state.regencies.installed())
                         .flatMap(Instance.Proposal::signed)
                         .ifPresent(proposed -> repeatProposal(from, instance, proposed));
-                instance.ownWrite().ifPresent(vote -> state.send(from, new Message.Cast(vote)));
-                instance.ownAccept().ifPresent(vote -> state.send(from, new Message.Cast(vote)));
+                instance.ownWrite().ifPresent(vote -> state.send(from, new Message.VoteMessage(vote)));
+                instance.ownAccept().ifPresent(vote -> state.send(from, new Message.VoteMessage(vote)));
             }
         }
     }
@@ -194,7 +194,7 @@ final class Fetching {
     /** The leader repeats its batch. The others relay its vote alone, which exposes an equivocating leader. */
     private void repeatProposal(int to, Instance instance, Vote proposed) {
         if (!state.leads()) {
-            state.send(to, new Message.Cast(proposed));
+            state.send(to, new Message.VoteMessage(proposed));
         } else {
             instance.batch(proposed.digest())
                     .filter(batch -> maySend(to, batch))

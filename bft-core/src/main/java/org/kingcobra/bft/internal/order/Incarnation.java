@@ -10,12 +10,16 @@ import org.kingcobra.bft.model.Digest;
  * amnesiac replica draws a new nonce, and votes once a roster holds it.
  *
  * @param nonce {@link Digest#ZERO} for the first incarnation
- * @param seats the roster that decides the next sequence
+ * @param roster the roster that decides the next sequence
  * @param stable the checkpoint of its state; empty for the genesis
  * @param records what it has logged since, in any order
  */
 public record Incarnation(
-        Digest nonce, Roster seats, Optional<Roster> nextSeats, Optional<Certificate> stable, List<LogRecord> records) {
+        Digest nonce,
+        Roster roster,
+        Optional<Roster> nextRoster,
+        Optional<Certificate> stable,
+        List<LogRecord> records) {
     public Incarnation {
         records = ImmutableList.copyOf(records);
     }

@@ -40,10 +40,10 @@ public sealed interface Message {
     }
 
     /** A WRITE or an ACCEPT of the sender's, or one that it passes on. */
-    record Cast(Vote vote) implements Message {
+    record VoteMessage(Vote vote) implements Message {
         @Override
         public void visit(Visitor visitor) {
-            visitor.cast(this);
+            visitor.vote(this);
         }
     }
 
@@ -170,7 +170,7 @@ public sealed interface Message {
 
         void proposeDigests(ProposeDigests message);
 
-        void cast(Cast message);
+        void vote(VoteMessage message);
 
         void stop(Stop message);
 

@@ -52,7 +52,7 @@ public final class MessageCodec {
                 new Message.ProposeDigests(
                         WireParts.vote(message.getProposeDigests().getVote()),
                         Lists.transform(message.getProposeDigests().getEnvelopesList(), Digest::new));
-            case CAST -> new Message.Cast(WireParts.vote(message.getCast()));
+            case CAST -> new Message.VoteMessage(WireParts.vote(message.getCast()));
             case STOP -> new Message.Stop(WireParts.vote(message.getStop()));
             case STOP_DATA -> new Message.StopData(WireParts.stopData(message.getStopData()));
             case SYNC ->
@@ -192,7 +192,7 @@ public final class MessageCodec {
         }
 
         @Override
-        public void cast(Message.Cast message) {
+        public void vote(Message.VoteMessage message) {
             encoded.setCast(WireParts.encode(message.vote()));
         }
 

@@ -25,10 +25,10 @@ final class OrderState {
     final Instances instances;
     final PendingPool pool;
     private final Identity identity;
-    private final Digest life;
+    private final Digest incarnation;
     private final PastVotes past;
-    private Roster seats;
-    private Optional<Roster> nextSeats;
+    private Roster roster;
+    private Optional<Roster> nextRoster;
     private long changeSinceMicros;
     private boolean diverged;
     private final TreeMap<Long, Long> firstSequences = new TreeMap<>();
@@ -37,44 +37,45 @@ final class OrderState {
     long nowMicros;
     Optional<Refusal> refusal = Optional.empty();
 
-    OrderState(Replica replica, OrderSettings settings, Validation validation, Incarnation life) {
+    OrderState(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         this.me = replica.seat();
         this.identity = replica.identity();
         this.settings = settings;
         this.validation = validation;
-        this.life = life.nonce();
-        this.instances = new Instances(settings, life.stable());
+        this.incarnation = incarnation.nonce();
+        this.instances = new Instances(settings, incarnation.stable());
         this.pool = new PendingPool(settings, me, replica.membership().size().n());
         this.past = new PastVotes();
         RecalledVotes recalled = new RecalledVotes(instances);
-        for (LogRecord entry : life.records()) {
+        for (LogRecord entry : incarnation.records()) {
             entry.match(past);
             entry.match(recalled);
         }
-        this.seats = life.seats();
-        this.nextSeats = life.nextSeats();
-        this.firstSequences.put(seats.firstSequence(), seats.membership());
-        this.membership = replica.membership().numbered(seats.membership());
+        this.roster = incarnation.roster();
+        this.nextRoster = incarnation.nextRoster();
+        this.firstSequences.put(roster.firstSequence(), roster.membership());
+        this.membership = replica.membership().numbered(roster.membership());
         this.regencies = new Regencies(membership, past);
     }
 
     /** Whether this incarnation is in the current roster. Otherwise it votes for nothing (rule 11). */
     boolean takesPart() {
-        return seats.holds(me, life);
+        return roster.holds(me, incarnation);
     }
 
     /** Whether this incarnation is in the current roster or the next one. */
     boolean isSeated() {
-        return takesPart() || nextSeats.filter(next -> next.holds(me, life)).isPresent();
+        return takesPart()
+                || nextRoster.filter(next -> next.holds(me, incarnation)).isPresent();
     }
 
-    Digest life() {
-        return life;
+    Digest incarnation() {
+        return incarnation;
     }
 
     /** The last sequence that the membership decides, once that is known. */
     Optional<Long> lastOfMembership() {
-        return nextSeats.map(next -> next.firstSequence() - 1);
+        return nextRoster.map(next -> next.firstSequence() - 1);
     }
 
     /** Which membership decides a sequence, as far as this replica knows. */
@@ -88,7 +89,7 @@ final class OrderState {
         return !diverged
                 && takesPart()
                 && instances.isInWindow(sequence)
-                && (nextSeats.isEmpty() || sequence < nextSeats.get().firstSequence());
+                && (nextRoster.isEmpty() || sequence < nextRoster.get().firstSequence());
     }
 
     /** Whether the leader of the installed regency may propose something for it that is still of use. */
@@ -125,24 +126,24 @@ final class OrderState {
         for (Instance instance : instances.after(instances.executed())) {
             since = instance.isVotedOn() ? Math.min(since, instance.votedMicros()) : since;
         }
-        since = nextSeats.isPresent() ? Math.min(since, changeSinceMicros) : since;
+        since = nextRoster.isPresent() ? Math.min(since, changeSinceMicros) : since;
         return since == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(since);
     }
 
     /** A command that was executed has ordered another membership. */
     void follow(Roster next) {
-        check(next.membership() == seats.membership() + 1, "membership %s after %s", next, seats);
-        nextSeats = Optional.of(next);
+        check(next.membership() == roster.membership() + 1, "membership %s after %s", next, roster);
+        nextRoster = Optional.of(next);
         changeSinceMicros = nowMicros;
     }
 
     /** Whether the next membership decides what follows; if so, it is the current one from now on. */
     boolean moveOn() {
-        boolean isOver = nextSeats
+        boolean isOver = nextRoster
                 .filter(next -> next.firstSequence() == instances.executed() + 1)
                 .isPresent();
         if (isOver) {
-            settle(nextSeats.orElseThrow(), Optional.empty());
+            settle(nextRoster.orElseThrow(), Optional.empty());
             if (takesPart()) {
                 emit(new Effect.Append(new LogRecord.Entered(slot(0)))); // with the decisions that have led here
             }
@@ -152,9 +153,9 @@ final class OrderState {
 
     /** The memberships are those of a state that this replica was given. */
     void settle(Roster current, Optional<Roster> next) {
-        boolean isOther = current.membership() != seats.membership();
-        seats = current;
-        nextSeats = next;
+        boolean isOther = current.membership() != roster.membership();
+        roster = current;
+        nextRoster = next;
         changeSinceMicros = nowMicros;
         if (isOther) {
             membership = membership.numbered(current.membership());
@@ -197,7 +198,7 @@ final class OrderState {
     }
 
     Vote sign(SignedKind kind, Slot slot, Digest digest) {
-        check(takesPart(), "a life that takes no part signs %s", kind);
+        check(takesPart(), "an incarnation that takes no part signs %s", kind);
         return membership.sign(me, identity, kind, slot, digest);
     }
 

@@ -27,8 +27,8 @@ public final class OrderingReplica {
     private boolean isAwake;
 
     /** A replica with what it brings along. */
-    public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation life) {
-        state = new OrderState(replica, settings, validation, life);
+    public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
+        state = new OrderState(replica, settings, validation, incarnation);
         timeout = new LeaderTimeout(settings);
         admitting = new Admitting(state);
         leaderChange = new LeaderChange(state, timeout);
@@ -102,7 +102,7 @@ public final class OrderingReplica {
             state.pool.ordered(batch, state.nowMicros);
             state.pool.remove(batch, done.waitingOn(), state.validation);
         });
-        done.nextSeats().ifPresent(state::follow);
+        done.nextRoster().ifPresent(state::follow);
         if (state.moveOn()) {
             timers.mayRejoin(); // It has executed the change, so it knows the roster.
             timeout.startOver(state.nowMicros);
@@ -117,7 +117,7 @@ public final class OrderingReplica {
         Certificate checkpoint = done.checkpoint();
         if (checkpoint.sequence() > state.instances.executed() || state.isDiverged()) {
             state.instances.restore(checkpoint);
-            state.settle(done.seats(), done.nextSeats());
+            state.settle(done.roster(), done.nextRoster());
             state.pool.forgetSpent(state.validation);
             state.pool.startOver(); // what this replica proposed may have found no room
             timeout.startOver(state.nowMicros);
@@ -264,7 +264,7 @@ public final class OrderingReplica {
         }
 
         @Override
-        public void cast(Message.Cast message) {
+        public void vote(Message.VoteMessage message) {
             if (message.vote().kind() == SignedKind.PROPOSE) {
                 proposing.onRelayedProposal(message.vote());
             } else {

@@ -11,11 +11,11 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param membership its number, from 0
  * @param firstSequence the first sequence that it decides; it ends where the next one begins
- * @param lives the nonce for each seat; {@link Digest#ZERO} for a first incarnation
+ * @param incarnations the nonce for each seat; {@link Digest#ZERO} for a first incarnation
  */
-public record Roster(long membership, long firstSequence, List<Digest> lives) {
+public record Roster(long membership, long firstSequence, List<Digest> incarnations) {
     public Roster {
-        lives = ImmutableList.copyOf(lives);
+        incarnations = ImmutableList.copyOf(incarnations);
     }
 
     /** Before anything was executed. */
@@ -24,13 +24,13 @@ public record Roster(long membership, long firstSequence, List<Digest> lives) {
     }
 
     /** The next roster, with a new incarnation in one seat. */
-    public Roster replaced(int seat, Digest life, long from) {
-        List<Digest> changed = new ArrayList<>(lives);
-        changed.set(seat, life);
+    public Roster replaced(int seat, Digest incarnation, long from) {
+        List<Digest> changed = new ArrayList<>(incarnations);
+        changed.set(seat, incarnation);
         return new Roster(membership + 1, from, changed);
     }
 
-    boolean holds(int seat, Digest life) {
-        return lives.get(seat).equals(life);
+    boolean holds(int seat, Digest incarnation) {
+        return incarnations.get(seat).equals(incarnation);
     }
 }

@@ -90,7 +90,7 @@ final class Timers {
     /** On the status timer, if this incarnation is up to date and no member: submit REJOIN (rule 11). */
     private void askForSeat() {
         if (!state.isSeated() && mayRejoin) {
-            state.emit(new Effect.Rejoin(state.life()));
+            state.emit(new Effect.Rejoin(state.incarnation()));
         }
     }
 

@@ -41,9 +41,9 @@ final class Voting {
     private void vote(Instance instance) {
         if (!instance.isDecided()) {
             write(instance);
-            awaitLastVotes(instance, instance.writes);
+            awaitLastVotes(instance.writes);
             accept(instance);
-            awaitLastVotes(instance, instance.accepts);
+            awaitLastVotes(instance.accepts);
             decide(instance);
         }
     }
@@ -72,7 +72,7 @@ final class Voting {
         instance.wroteAt(write, state.nowMicros);
         instance.writes.add(write);
         state.emit(new Effect.Append(new LogRecord.Wrote(write, batch.get())));
-        state.broadcast(new Message.Cast(write));
+        state.broadcast(new Message.VoteMessage(write));
     }
 
     /** On an invalid batch: replace the leader. If the batch holds a forged envelope: report the leader too (rule 18). */
@@ -103,7 +103,7 @@ final class Voting {
         instance.acceptedAt(accept, written.get(), state.nowMicros);
         instance.accepts.add(accept);
         state.emit(new Effect.Append(new LogRecord.Accepted(accept, written.get())));
-        state.broadcast(new Message.Cast(accept));
+        state.broadcast(new Message.VoteMessage(accept));
     }
 
     /** On Q ACCEPTs for one digest in any one regency: decide the batch (rule 1). */
@@ -187,7 +187,7 @@ final class Voting {
      * On Q equal votes, some of them unverified: wait a moment for f more, because Q+f hold Q valid signatures. If they
      * do not arrive: verify, and stop waiting for some sequences (rule 4).
      */
-    private void awaitLastVotes(Instance instance, VoteBox box) {
+    private void awaitLastVotes(VoteBox box) {
         if (box.decisive(state.quorum()).isEmpty()) {
             return;
         }

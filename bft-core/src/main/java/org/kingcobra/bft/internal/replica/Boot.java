@@ -24,19 +24,19 @@ import org.kingcobra.bft.state.MalformedStateException;
 /**
  * With what a replica starts: what its storage holds, judged (rule 10).
  *
- * @param donation the state of the checkpoint that it starts at, for others
+ * @param snapshot the state of the checkpoint that it starts at, for others
  */
 public record Boot(
-        Incarnation life,
+        Incarnation incarnation,
         ReplicaHost host,
         Optional<ReplicaLog> log,
         WriteBarrier barrier,
-        Optional<Snapshot> donation) {
+        Optional<Snapshot> snapshot) {
 
     /**
      * Reads the storage; none where its disk has no room for the first record, to be tried again.
      *
-     * @param nonce of the life that begins if earlier votes may have been forgotten
+     * @param nonce of the incarnation that begins if earlier votes may have been forgotten
      */
     public static Optional<Boot> from(
             Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Digest nonce) {
@@ -54,13 +54,13 @@ public record Boot(
 
     /** Whether it is a new incarnation, because it may have lost votes. */
     public boolean isAmnesiac() {
-        return !life.nonce().equals(Digest.ZERO) && life.records().isEmpty() && donation.isEmpty();
+        return !incarnation.nonce().equals(Digest.ZERO) && incarnation.records().isEmpty() && snapshot.isEmpty();
     }
 
     /** The highest sequence that it has executed or voted for, as far as its storage knows. */
     public long highestSequence() {
         long highest = host.sequence();
-        for (LogRecord entry : life.records()) {
+        for (LogRecord entry : incarnation.records()) {
             boolean isVote = entry instanceof LogRecord.Wrote;
             highest = isVote
                     ? Math.max(highest, ((LogRecord.Wrote) entry).write().slot().sequence())
@@ -90,26 +90,26 @@ public record Boot(
         Digest nonce = recovered
                 .incarnation()
                 .map(LoggedIncarnation::nonce)
-                .filter(life -> !life.equals(FirstBoot.FIRST_INCARNATION))
+                .filter(incarnation -> !incarnation.equals(FirstBoot.FIRST_INCARNATION))
                 .map(Digest::new)
                 .orElse(Digest.ZERO);
         WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
         ReplicaHost host = parts.newHost().get();
-        Optional<Snapshot> donation = recovered.snapshot().flatMap(snapshot -> restore(snapshot, host, parts));
+        Optional<Snapshot> snapshot = recovered.snapshot().flatMap(stored -> restore(stored, host, parts));
         Cut cut = recovered.cut();
         boolean isCovered =
-                donation.isPresent() ? cut.isCoveredBy(donation.get().checkpoint()) : cut.equals(Cut.NONE);
+                snapshot.isPresent() ? cut.isCoveredBy(snapshot.get().checkpoint()) : cut.equals(Cut.NONE);
         if (!isCovered) {
             return Optional.empty();
         }
-        ReplicaHost started = donation.isPresent() ? host : parts.newHost().get();
-        Incarnation life = new Incarnation(
+        ReplicaHost started = snapshot.isPresent() ? host : parts.newHost().get();
+        Incarnation incarnation = new Incarnation(
                 nonce,
                 Rosters.current(started),
                 Rosters.next(started),
-                donation.map(Snapshot::checkpoint),
+                snapshot.map(Snapshot::checkpoint),
                 recovered.records());
-        return Optional.of(new Boot(life, started, Optional.of(opened.log()), barrier, donation));
+        return Optional.of(new Boot(incarnation, started, Optional.of(opened.log()), barrier, snapshot));
     }
 
     /** The state of a snapshot that is what a quorum has signed. */

@@ -42,7 +42,7 @@ public final class ReplicaNode {
     private final WriteBarrier barrier;
     private final AwakeClock clock;
     private final PendingReads reads;
-    private final boolean isLaterLife;
+    private final boolean isLaterIncarnation;
     private ReplicaHost host;
     private boolean isSyncing;
     private long retryMicros;
@@ -54,15 +54,15 @@ public final class ReplicaNode {
         host = start.host();
         log = start.log();
         barrier = start.barrier();
-        isLaterLife = !start.life().nonce().equals(Digest.ZERO);
+        isLaterIncarnation = !start.incarnation().nonce().equals(Digest.ZERO);
         clock = new AwakeClock(parts.order().leaderTimeoutMicros() / 8);
         order = new OrderingReplica(
-                parts.replica(), parts.order(), parts.validation().apply(() -> host), start.life());
+                parts.replica(), parts.order(), parts.validation().apply(() -> host), start.incarnation());
         transfer =
                 new StateTransfer(parts.replica().membership(), parts.replica().seat(), parts.transfer());
         reads = new PendingReads(this::host, order::readMark, parts.order().leaderTimeoutMicros());
         checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
-        start.donation().ifPresent(transfer::keep);
+        start.snapshot().ifPresent(transfer::keep);
     }
 
     /** The first thing that happens to it. */
@@ -171,7 +171,7 @@ public final class ReplicaNode {
 
     public ResourceUsage holdings() {
         return new ResourceUsage(
-                order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.donations());
+                order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
     }
 
     /** Memory for pages of old checkpoints that have changed since, in bytes. To be asked for now and then: it looks at every page. */
@@ -180,8 +180,8 @@ public final class ReplicaNode {
     }
 
     /** Whether this is a later incarnation than the first. */
-    public boolean isLaterLife() {
-        return isLaterLife;
+    public boolean isLaterIncarnation() {
+        return isLaterIncarnation;
     }
 
     public boolean takesPart() {
@@ -322,9 +322,9 @@ public final class ReplicaNode {
         }
 
         /** Where there is no room for its own state the next one will do. */
-        private void keep(Snapshot donation) {
-            transfer.keep(donation);
-            log.ifPresent(kept -> kept.checkpoint(CheckpointStates.snapshot(donation)));
+        private void keep(Snapshot snapshot) {
+            transfer.keep(snapshot);
+            log.ifPresent(kept -> kept.checkpoint(CheckpointStates.snapshot(snapshot)));
         }
 
         @Override

@@ -42,7 +42,7 @@ final class Download {
     private final int fanOut;
     private final int inFlightMax;
     private final long usualMicros;
-    private final long patienceMicros;
+    private final long timeoutMicros;
     private final TreeMap<Digest, Page> verified;
     /** What is asked for, of which donors, and since when. */
     private final TreeBasedTable<Integer, Integer, Long> inFlight = TreeBasedTable.create();
@@ -87,7 +87,7 @@ final class Download {
         this.fanOut = Snapshot.fanOut(settings.chunkBytes());
         this.inFlightMax = settings.chunksInFlight();
         this.usualMicros = settings.answerMicros();
-        this.patienceMicros = settings.answerMicros() << doublings;
+        this.timeoutMicros = settings.answerMicros() << doublings;
         this.verified = verified.byDigest();
         this.effects = effects;
     }
@@ -114,8 +114,8 @@ final class Download {
     }
 
     /** If all remaining donors may be faulty, the others have a newer state. Then nobody gets extra time. */
-    private long patienceMicros() {
-        return isNamedByACorrectOne() && !isACorrectOneLeft() ? usualMicros : patienceMicros;
+    private long timeoutMicros() {
+        return isNamedByACorrectOne() && !isACorrectOneLeft() ? usualMicros : timeoutMicros;
     }
 
     /** Whether nobody is left, or willing, to go on with. */
@@ -156,7 +156,7 @@ final class Download {
 
     long nextWakeMicros() {
         long late = inFlight.values().stream()
-                .mapToLong(since -> since + patienceMicros())
+                .mapToLong(since -> since + timeoutMicros())
                 .min()
                 .orElse(Long.MAX_VALUE);
         return Math.min(late, repeat().map(Repeat::atMicros).orElse(Long.MAX_VALUE));
@@ -164,7 +164,7 @@ final class Download {
 
     /** Asks for what is missing, and again for what was not answered in time. */
     void goOn(long nowMicros) {
-        giveUp(asked -> asked.getValue() + patienceMicros() <= nowMicros).forEach(this::wasLate);
+        giveUp(asked -> asked.getValue() + timeoutMicros() <= nowMicros).forEach(this::wasLate);
         if (manifest.isEmpty() && inFlight.isEmpty()) {
             nextDonor().ifPresent(donor -> ask(MANIFEST, donor, nowMicros));
         }

@@ -14,7 +14,7 @@ import org.kingcobra.bft.state.Page;
 
 /**
  * Serves the states of stable checkpoints. It keeps the newest ones and those that peers are fetching, at most {@link
- * TransferSettings#donationsMax}.
+ * TransferSettings#snapshotsMax}.
  */
 final class SnapshotServer {
     /** What one peer is given in the time that it waits for an answer, in chunks. */
@@ -25,7 +25,7 @@ final class SnapshotServer {
 
     private record Asked(long sequence, long atMicros) {}
 
-    private final long patienceMicros;
+    private final long timeoutMicros;
     private final int leastBytes;
     private final PeerRateLimit allowance;
     private final Consumer<TransferEffect> effects;
@@ -35,15 +35,15 @@ final class SnapshotServer {
 
     /** @param effects where this puts what is to be done */
     SnapshotServer(TransferSettings settings, Consumer<TransferEffect> effects) {
-        this.patienceMicros = TransferSettings.ASKED_PERIODS * settings.answerMicros();
+        this.timeoutMicros = TransferSettings.ASKED_PERIODS * settings.answerMicros();
         this.leastBytes = Math.max(1, settings.chunkBytes() / SMALL_ANSWERS);
         this.allowance = new PeerRateLimit((long) PIECES_PER_PERIOD * settings.chunkBytes(), settings.answerMicros());
         this.effects = effects;
     }
 
-    void keep(Snapshot donation, long nowMicros) {
-        kept.put(donation.sequence(), donation);
-        int old = kept.size() - TransferSettings.DONATIONS_KEPT;
+    void keep(Snapshot snapshot, long nowMicros) {
+        kept.put(snapshot.sequence(), snapshot);
+        int old = kept.size() - TransferSettings.SNAPSHOTS_KEPT;
         Iterator<Long> oldestFirst = kept.keySet().iterator();
         for (int i = 0; i < old; i++) {
             if (!isBeingTaken(oldestFirst.next(), nowMicros)) {
@@ -54,7 +54,7 @@ final class SnapshotServer {
 
     private boolean isBeingTaken(long sequence, long nowMicros) {
         return asked.values().stream()
-                .anyMatch(last -> last.sequence() == sequence && nowMicros - last.atMicros() < patienceMicros);
+                .anyMatch(last -> last.sequence() == sequence && nowMicros - last.atMicros() < timeoutMicros);
     }
 
     int size() {
@@ -72,7 +72,7 @@ final class SnapshotServer {
 
     /** Of all these states. */
     Stream<Page> pages() {
-        return kept.values().stream().flatMap(donation -> donation.state().pages().stream());
+        return kept.values().stream().flatMap(snapshot -> snapshot.state().pages().stream());
     }
 
     void askedForCheckpoint(int peer) {

@@ -68,12 +68,12 @@ public final class StateTransfer {
     }
 
     /** This replica can give the state of a stable checkpoint from now on. */
-    public void keep(Snapshot donation) {
-        donor.keep(donation, nowMicros);
+    public void keep(Snapshot snapshot) {
+        donor.keep(snapshot, nowMicros);
     }
 
     /** How many states this replica keeps for others. */
-    public int donations() {
+    public int snapshots() {
         return donor.size();
     }
 
@@ -164,8 +164,8 @@ public final class StateTransfer {
             emit(new TransferEffect.Show(target));
         }
         donor.addChunksTo(verified.byDigest());
-        int patience = isNamedByACorrectOne ? doublings : doublingsForFew;
-        download = Optional.of(new Download(target, answers, settings, patience, verified, this::emit));
+        int timeout = isNamedByACorrectOne ? doublings : doublingsForFew;
+        download = Optional.of(new Download(target, answers, settings, timeout, verified, this::emit));
     }
 
     private boolean isEnough(CheckpointPoll answers) {

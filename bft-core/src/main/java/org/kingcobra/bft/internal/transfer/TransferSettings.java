@@ -14,7 +14,7 @@ public record TransferSettings(int chunkBytes, long answerMicros, int chunksInFl
     public static final TransferSettings DEFAULT = new TransferSettings(1 << 16, 500_000, 16);
 
     /** Newest checkpoints whose state a replica keeps for others, whether or not anybody asks. */
-    public static final int DONATIONS_KEPT = 2;
+    public static final int SNAPSHOTS_KEPT = 2;
 
     /**
      * For how many times the time of an answer a replica keeps an older one that a peer has asked it for, so that a slow taker can
@@ -32,7 +32,7 @@ public record TransferSettings(int chunkBytes, long answerMicros, int chunksInFl
     }
 
     /** States that a replica keeps for others at most: each peer keeps the one that it takes, and no second one. */
-    public static int donationsMax(int replicas) {
-        return DONATIONS_KEPT + replicas - 1;
+    public static int snapshotsMax(int replicas) {
+        return SNAPSHOTS_KEPT + replicas - 1;
     }
 }

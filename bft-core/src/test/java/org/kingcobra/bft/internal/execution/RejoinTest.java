@@ -78,7 +78,7 @@ class RejoinTest {
     }
 
     @Test
-    void aNewLifeIsAMemberAWindowLater() {
+    void aNewIncarnationIsAMemberAWindowLater() {
         assertEquals(new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST)), host.membership());
         assertEquals(HostStatus.DONE.code(), rejoin(REPLICAS.get(2), SECOND));
         MembershipChange next = new MembershipChange(1, 4, List.of(FIRST, FIRST, SECOND, FIRST));
@@ -124,7 +124,7 @@ class RejoinTest {
     }
 
     @Test
-    void aSeatBeginsOneLifeInAnIntervalAndAWindowForEachSeat() {
+    void aSeatBeginsOneIncarnationInAnIntervalAndAWindowForEachSeat() {
         rejoin(REPLICAS.get(2), SECOND);
         assertEquals(HostStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
         assertEquals(List.of(), execution.waitingOn());
@@ -141,7 +141,7 @@ class RejoinTest {
 
     /** With the shortest interval that there may be: the liar asks first whenever nothing is pending. */
     @Test
-    void whoseTurnItIsNotKeepsItsPlaceAndSitsAfterOneLifeOfEachLiar() {
+    void whoseTurnItIsNotKeepsItsPlaceAndSitsAfterOneIncarnationOfEachLiar() {
         HostRules shortest = new HostRules(3, 3);
         host = new ReplicaHost(GENESIS, CHECK, List.of(Register.MOUNT), shortest);
         assertEquals(HostStatus.DONE.code(), rejoin(REPLICAS.get(2), nonce(100)));

@@ -67,7 +67,7 @@ class WriteBarrierProperties {
 
     private void vote(WriteBarrier barrier) {
         LogRecord.Wrote wrote = (LogRecord.Wrote) Entries.wrote(++sequence);
-        offer(barrier, new Effect.Append(wrote), new Effect.Broadcast(new Message.Cast(wrote.write())));
+        offer(barrier, new Effect.Append(wrote), new Effect.Broadcast(new Message.VoteMessage(wrote.write())));
     }
 
     private Effect deliver() {
@@ -91,7 +91,8 @@ class WriteBarrierProperties {
                 .recovered()
                 .records();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Broadcast broadcast && broadcast.message() instanceof Message.Cast cast) {
+            if (effect instanceof Effect.Broadcast broadcast
+                    && broadcast.message() instanceof Message.VoteMessage cast) {
                 LogRecord expected = Entries.wrote(cast.vote().slot().sequence());
                 assertTrue(onDisk.contains(expected), () -> expected + " is not on disk");
             }

@@ -20,8 +20,10 @@ class WriteBarrierTest {
     private static final Effect WROTE = new Effect.Append(Entries.wrote(1));
     private static final Effect ACCEPTED = new Effect.Append(Entries.accepted(1));
     private static final Effect DECIDED = new Effect.Append(Entries.decided(1));
-    private static final Effect WRITE = new Effect.Broadcast(new Message.Cast(Entries.vote(SignedKind.WRITE, 0, 1)));
-    private static final Effect ACCEPT = new Effect.Broadcast(new Message.Cast(Entries.vote(SignedKind.ACCEPT, 0, 1)));
+    private static final Effect WRITE =
+            new Effect.Broadcast(new Message.VoteMessage(Entries.vote(SignedKind.WRITE, 0, 1)));
+    private static final Effect ACCEPT =
+            new Effect.Broadcast(new Message.VoteMessage(Entries.vote(SignedKind.ACCEPT, 0, 1)));
     private static final Effect CHECKPOINT =
             new Effect.Broadcast(new Message.Checkpoint(Entries.vote(SignedKind.CHECKPOINT, 0, 1)));
     private static final Effect DELIVER =

@@ -203,7 +203,7 @@ class CatchingUpTest {
         scene.hear(2, cast(2, SignedKind.WRITE, 0, 11, ONE));
         scene.hear(2, cast(2, SignedKind.WRITE, 1, 1, ONE));
         Vote elsewhere = vote(3, SignedKind.WRITE, new Slot(1, 0, 1), ONE.digest());
-        assertEquals(List.of(), said(scene.hear(3, new Message.Cast(elsewhere))));
+        assertEquals(List.of(), said(scene.hear(3, new Message.VoteMessage(elsewhere))));
         assertEquals(List.of("ACCEPT 0.1"), said(scene.hear(3, cast(3, SignedKind.WRITE, 0, 1, ONE))));
     }
 

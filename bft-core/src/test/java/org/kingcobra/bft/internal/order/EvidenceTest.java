@@ -64,7 +64,7 @@ class EvidenceTest {
     }
 
     private static long reports(Scene scene, int from, Vote vote) {
-        return Scene.count(scene.hear(from, new Message.Cast(vote)), Effect.Report.class);
+        return Scene.count(scene.hear(from, new Message.VoteMessage(vote)), Effect.Report.class);
     }
 
     @Test

@@ -108,7 +108,7 @@ class IncarnationsTest {
     @Test
     void theStateCoversWhatIsOlder() {
         Certificate old = certificate(SignedKind.ACCEPT, 0, 3, ONE);
-        Incarnation life = new Incarnation(
+        Incarnation incarnation = new Incarnation(
                 Digest.ZERO,
                 GENESIS,
                 Optional.empty(),
@@ -118,14 +118,14 @@ class IncarnationsTest {
                         new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 4, ONE), ONE),
                         new LogRecord.Accepted(
                                 vote(1, SignedKind.ACCEPT, 0, 4, ONE), certificate(SignedKind.WRITE, 0, 4, ONE))));
-        Scene scene = Scene.of(1, life);
+        Scene scene = Scene.of(1, incarnation);
         assertEquals(4, scene.replica.executed());
         assertEquals(0, count(scene.tickAt(1), Effect.Deliver.class));
         assertTrue(scene.replica.toString().contains("stable 4"));
     }
 
     @Test
-    void aLifeWithoutMemoryOnlyAsks() {
+    void anIncarnationWithoutMemoryOnlyAsks() {
         Scene scene = Scene.of(1, Incarnation.amnesiac(4, NONCE));
         assertFalse(scene.replica.takesPart());
         assertEquals(Optional.empty(), scene.replica.readMark());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.Message.SignedStopData;
 import org.kingcobra.bft.model.Digest;
 
-/** From regency 0 to regency 1, which replica 1 leads, and further; patience is 1000 us. */
+/** From regency 0 to regency 1, which replica 1 leads, and further; timeout is 1000 us. */
 class LeaderChangeTest {
 
     private static Message.Sync sync(long regency, SignedStopData... proofs) {

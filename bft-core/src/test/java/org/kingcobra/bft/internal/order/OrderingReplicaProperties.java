@@ -107,12 +107,12 @@ class OrderingReplicaProperties {
     }
 
     private static Message cast(int from, SignedKind kind, Batch batch) {
-        return new Message.Cast(vote(from, kind, batch));
+        return new Message.VoteMessage(vote(from, kind, batch));
     }
 
     private static Message forged(int claimed) {
         Vote genuine = vote(0, SignedKind.WRITE, ONE);
-        return new Message.Cast(
+        return new Message.VoteMessage(
                 new Vote(genuine.kind(), genuine.slot(), genuine.digest(), claimed, genuine.signature()));
     }
 
@@ -128,7 +128,7 @@ class OrderingReplicaProperties {
     private static List<String> votes(List<Effect> effects) {
         List<String> kinds = new ArrayList<>();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Broadcast sent && sent.message() instanceof Message.Cast cast) {
+            if (effect instanceof Effect.Broadcast sent && sent.message() instanceof Message.VoteMessage cast) {
                 kinds.add(cast.vote().kind().name());
             }
             if (effect instanceof Effect.Broadcast sent && sent.message() instanceof Message.Stop) {

@@ -32,7 +32,7 @@ class RefusalTest {
                 Arguments.of(Refusal.NOT_THE_LEADER, new Message.Propose(vote(2, PROPOSE, 0, 1, ONE), ONE)),
                 Arguments.of(
                         Refusal.INVALID_SIGNATURE,
-                        new Message.Cast(new Vote(WRITE, write.slot(), TWO.digest(), 2, write.signature()))),
+                        new Message.VoteMessage(new Vote(WRITE, write.slot(), TWO.digest(), 2, write.signature()))),
                 Arguments.of(
                         Refusal.INVALID_PROOF,
                         new Message.Decided(Scene.certificate(ACCEPT, write.slot(), ONE.digest(), 0, 2), ONE)));

@@ -114,7 +114,7 @@ class RegenciesAndPoolTest {
     }
 
     @Test
-    void patienceDoublesUpToALimit() {
+    void timeoutDoublesUpToALimit() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
         timeout.startOver(50);
         assertEquals(1_050, timeout.startByMicros());
@@ -133,7 +133,7 @@ class RegenciesAndPoolTest {
     }
 
     @Test
-    void patienceHalvesWhereHalfIsEnoughAndNothingWaitsOn() {
+    void timeoutHalvesWhereHalfIsEnoughAndNothingWaitsOn() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
         timeout.startOver(50);
         timeout.backOff();
@@ -152,7 +152,7 @@ class RegenciesAndPoolTest {
 
     /** Else a leader, or a client that goes to one replica alone, could keep it long for ever, and each silent leader would cost as much. */
     @Test
-    void patienceThatIsUsedIsTriedWithLessNowAndThen() {
+    void timeoutThatIsUsedIsTriedWithLessNowAndThen() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
         timeout.startOver(50);
         timeout.backOff();

@@ -26,7 +26,7 @@ class RepeatsTest {
         List<Effect> repeated = scene.hear(3, status(0, true, 0, 0, 0));
         assertEquals(all, said(repeated));
         assertTrue(
-                ((Effect.Send) repeated.get(0)).message() instanceof Message.Cast,
+                ((Effect.Send) repeated.get(0)).message() instanceof Message.VoteMessage,
                 "of the leader's batch only the vote");
         scene.now = 100;
         assertEquals(List.of(), said(scene.hear(3, status(0, true, 0, 0, 0))), "too early");

@@ -30,7 +30,7 @@ class RestartedReplicaTest {
             new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());
     private static final Batch ONE = Batch.of(List.of(ByteString.copyFromUtf8("one")));
     private static final Batch TWO = Batch.of(List.of(ByteString.copyFromUtf8("two")));
-    private static final Digest NONCE = Digest.of(ByteString.copyFromUtf8("another life"));
+    private static final Digest NONCE = Digest.of(ByteString.copyFromUtf8("another incarnation"));
 
     private OrderingReplica replica = started(List.of());
 
@@ -89,7 +89,8 @@ class RestartedReplicaTest {
 
     private static boolean votes(List<Effect> effects) {
         return effects.stream()
-                .anyMatch(effect -> effect instanceof Effect.Broadcast sent && sent.message() instanceof Message.Cast);
+                .anyMatch(effect ->
+                        effect instanceof Effect.Broadcast sent && sent.message() instanceof Message.VoteMessage);
     }
 
     @Test
@@ -124,8 +125,8 @@ class RestartedReplicaTest {
     @Test
     void whoAcceptedOneValueBeforeARestartAcceptsNoOtherInTheRegency() {
         propose(0);
-        hear(0, new Message.Cast(write(0, ONE)));
-        List<LogRecord> written = records(hear(2, new Message.Cast(write(2, ONE))));
+        hear(0, new Message.VoteMessage(write(0, ONE)));
+        List<LogRecord> written = records(hear(2, new Message.VoteMessage(write(2, ONE))));
         assertEquals(1, written.size(), "its ACCEPT");
         replica = started(written);
         assertFalse(hasAccepted(TWO));
@@ -137,7 +138,7 @@ class RestartedReplicaTest {
     private boolean hasAccepted(Batch batch) {
         List<Effect> effects = new ArrayList<>(propose(0, batch));
         for (int from : new int[] {0, 2, 3}) {
-            effects.addAll(hear(from, new Message.Cast(write(from, batch))));
+            effects.addAll(hear(from, new Message.VoteMessage(write(from, batch))));
         }
         return records(effects).stream().anyMatch(LogRecord.Accepted.class::isInstance);
     }
@@ -209,7 +210,7 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void whoseSeatAnotherLifeHasTakenAsksForItAgainAlthoughItBeganWithItsMemory() {
+    void whoseSeatAnotherIncarnationHasTakenAsksForItAgainAlthoughItBeganWithItsMemory() {
         replica = started(List.of(new LogRecord.Entered(MEMBERSHIP.slot(0, 0))));
         hear(0, decided());
         Roster next = Roster.genesis(4).replaced(ME, NONCE, 2);

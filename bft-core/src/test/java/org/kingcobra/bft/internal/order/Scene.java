@@ -30,22 +30,22 @@ final class Scene {
 
     int signatureChecks;
 
-    Scene(int me, Incarnation life, OrderSettings settings) {
+    Scene(int me, Incarnation incarnation, OrderSettings settings) {
         this.me = me;
         Membership counting = new Membership(
                 Digest.ZERO, 0, KEYS.stream().map(Identity::id).toList(), (signer, digest, signature) -> {
                     signatureChecks++;
                     return Ed25519.fastest().verify(signer, digest, signature);
                 });
-        this.replica = new OrderingReplica(new Replica(counting, me, KEYS.get(me)), settings, validation, life);
+        this.replica = new OrderingReplica(new Replica(counting, me, KEYS.get(me)), settings, validation, incarnation);
     }
 
     static Scene of(int me) {
         return of(me, Incarnation.first(4));
     }
 
-    static Scene of(int me, Incarnation life) {
-        return new Scene(me, life, SETTINGS);
+    static Scene of(int me, Incarnation incarnation) {
+        return new Scene(me, incarnation, SETTINGS);
     }
 
     static Batch batch(String... envelopes) {
@@ -80,8 +80,8 @@ final class Scene {
         return new Message.Propose(vote(leader, SignedKind.PROPOSE, regency, sequence, batch), batch);
     }
 
-    static Message.Cast cast(int from, SignedKind kind, long regency, long sequence, Batch batch) {
-        return new Message.Cast(vote(from, kind, regency, sequence, batch));
+    static Message.VoteMessage cast(int from, SignedKind kind, long regency, long sequence, Batch batch) {
+        return new Message.VoteMessage(vote(from, kind, regency, sequence, batch));
     }
 
     static Message.Stop stop(int from, long regency) {
@@ -173,7 +173,7 @@ final class Scene {
     }
 
     private static String words(Message message) {
-        if (message instanceof Message.Cast cast) {
+        if (message instanceof Message.VoteMessage cast) {
             return words(cast.vote());
         } else if (message instanceof Message.Propose propose) {
             return words(propose.vote());

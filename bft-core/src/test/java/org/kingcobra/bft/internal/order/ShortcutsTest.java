@@ -33,7 +33,7 @@ class ShortcutsTest {
     private final Scene follower = new Scene(1, Incarnation.first(4), SETTINGS);
 
     private static Message unsigned(int replica, SignedKind kind, Batch batch) {
-        return new Message.Cast(new Vote(kind, new Slot(0, 0, 1), batch.digest(), replica, ByteString.EMPTY));
+        return new Message.VoteMessage(new Vote(kind, new Slot(0, 0, 1), batch.digest(), replica, ByteString.EMPTY));
     }
 
     private List<Effect> votes(SignedKind kind, long sequence, int... replicas) {

@@ -255,7 +255,7 @@ final class Bench {
             return Boot.from(disk, log(), durability, parts(), nonce());
         }
 
-        /** Of the life that begins at the latest start, if one has begun. */
+        /** Of the incarnation that begins at the latest start, if one has begun. */
         Digest nonce() {
             return Digest.hasher().add(number).add(starts).digest();
         }

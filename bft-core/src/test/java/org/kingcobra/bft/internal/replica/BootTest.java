@@ -58,28 +58,28 @@ class BootTest {
     }
 
     private void assertAmnesiac(Boot start) {
-        assertEquals(seat.nonce(), start.life().nonce());
+        assertEquals(seat.nonce(), start.incarnation().nonce());
         assertEquals(0, start.host().sequence());
-        assertEquals(List.of(), start.life().records());
-        assertEquals(Optional.empty(), start.donation());
+        assertEquals(List.of(), start.incarnation().records());
+        assertEquals(Optional.empty(), start.snapshot());
     }
 
     @Test
-    void aReplicaThatWasNeverStartedIsInItsFirstLife() {
+    void aReplicaThatWasNeverStartedIsInItsFirstIncarnation() {
         Boot start = startAgain();
-        assertEquals(Digest.ZERO, start.life().nonce());
+        assertEquals(Digest.ZERO, start.incarnation().nonce());
         assertTrue(start.log().isPresent());
         assertEquals(0, start.host().sequence());
     }
 
     /** Its set-up is on disk, so no message has left, and what was never synced of a log says nothing. */
     @Test
-    void aReplicaThatLosesItsPowerAgainAndAgainInItsFirstStartIsInItsFirstLifeStill() {
+    void aReplicaThatLosesItsPowerAgainAndAgainInItsFirstStartIsInItsFirstIncarnationStill() {
         for (int percent = 0; percent <= 100; percent += 10) {
             startAgain();
             startAgain();
             seat.disk.crash(percent);
-            assertEquals(Digest.ZERO, startAgain().life().nonce(), percent + " % of each file is there");
+            assertEquals(Digest.ZERO, startAgain().incarnation().nonce(), percent + " % of each file is there");
         }
     }
 
@@ -95,9 +95,9 @@ class BootTest {
         for (int percent = 0; percent <= 100; percent += 25) {
             seat.crash(percent);
             Boot start = startAgain();
-            assertEquals(Digest.ZERO, start.life().nonce());
+            assertEquals(Digest.ZERO, start.incarnation().nonce());
             assertEquals(8, start.host().sequence(), "the newest checkpoint");
-            assertTrue(start.donation().isPresent());
+            assertTrue(start.snapshot().isPresent());
             seat.start(Durability.DURABLE);
             bench.pass(100_000);
             assertEquals(head, seat.chainHead());
@@ -121,7 +121,7 @@ class BootTest {
         rot(newest(SNAPSHOT));
         Boot start = startAgain();
         assertEquals(12, start.host().sequence());
-        assertEquals(Digest.ZERO, start.life().nonce());
+        assertEquals(Digest.ZERO, start.incarnation().nonce());
         seat.start(Durability.DURABLE);
         bench.pass(100_000);
         assertEquals(head, seat.chainHead());
@@ -188,17 +188,17 @@ class BootTest {
     }
 
     @Test
-    void aLaterLifeIsGoneOnWithAsWell() {
+    void aLaterIncarnationIsGoneOnWithAsWell() {
         run(3);
         seat.disk.files().forEach(seat.disk::delete);
         seat.start(Durability.DURABLE);
         Digest nonce = seat.nonce();
-        assertTrue(seat.node().isLaterLife());
+        assertTrue(seat.node().isLaterIncarnation());
         assertFalse(seat.node().takesPart());
         bench.pass(100_000);
         seat.crash(0);
-        assertEquals(nonce, startAgain().life().nonce());
-        assertEquals(nonce, startAgain().life().nonce());
+        assertEquals(nonce, startAgain().incarnation().nonce());
+        assertEquals(nonce, startAgain().incarnation().nonce());
     }
 
     @Test
@@ -224,8 +224,8 @@ class BootTest {
         LogRecord late = new LogRecord.Wrote(write, Batch.EMPTY);
         begun().append(late);
         Boot start = startAgain();
-        assertEquals(Digest.ZERO, start.life().nonce());
-        assertEquals(List.of(late), start.life().records());
+        assertEquals(Digest.ZERO, start.incarnation().nonce());
+        assertEquals(List.of(late), start.incarnation().records());
     }
 
     private ReplicaLog begun() {
@@ -260,8 +260,8 @@ class BootTest {
             begun().checkpoint(snapshot);
             Boot start = startAgain();
             assertEquals(0, start.host().sequence());
-            assertEquals(Optional.empty(), start.donation());
-            assertEquals(Digest.ZERO, start.life().nonce(), "its log was not cut for it");
+            assertEquals(Optional.empty(), start.snapshot());
+            assertEquals(Digest.ZERO, start.incarnation().nonce(), "its log was not cut for it");
         }
         seat.disk.files().forEach(seat.disk::delete);
         begun().checkpoint(genuine);

@@ -44,7 +44,7 @@ class ReplicaNodeTest {
         bench.ask(9);
         assertEquals(9, bench.seat(0).sequence());
         assertAllAreEqual();
-        assertFalse(fourth.node().isLaterLife());
+        assertFalse(fourth.node().isLaterIncarnation());
         assertTrue(fourth.node().toString().contains("stable 8"), fourth.node()::toString);
         assertEquals(9, read(fourth.node()).orElseThrow().mark().executed());
     }
@@ -103,7 +103,7 @@ class ReplicaNodeTest {
         fourth.disk.files().forEach(fourth.disk::delete);
         fourth.said.clear();
         fourth.start(Durability.DURABLE);
-        assertTrue(fourth.node().isLaterLife());
+        assertTrue(fourth.node().isLaterIncarnation());
         assertEquals(Optional.empty(), read(fourth.node()));
         bench.pass(SECOND_MICROS);
         assertTrue(fourth.rejoins > 0);
@@ -116,11 +116,11 @@ class ReplicaNodeTest {
 
     private LongStream votedMemberships() {
         return fourth.said.stream()
-                .filter(Message.Cast.class::isInstance)
-                .mapToLong(cast -> ((Message.Cast) cast).vote().slot().membership());
+                .filter(Message.VoteMessage.class::isInstance)
+                .mapToLong(cast -> ((Message.VoteMessage) cast).vote().slot().membership());
     }
 
-    /** It ran without its log for a while, as another life: the log is whole and its votes are all there, but its seat is gone. */
+    /** It ran without its log for a while, as another incarnation: the log is whole and its votes are all there, but its seat is gone. */
     @Test
     void whoGoesOnFromItsLogAndFindsItsSeatTakenAsksForItAgain() {
         startAll();
@@ -128,12 +128,12 @@ class ReplicaNodeTest {
         fourth.crash(0);
         fourth.start(Durability.MEMORY);
         bench.pass(SECOND_MICROS);
-        assertTrue(fourth.node().isLaterLife() && fourth.node().takesPart());
+        assertTrue(fourth.node().isLaterIncarnation() && fourth.node().takesPart());
         bench.ask(2);
         fourth.crash(0);
         fourth.rejoins = 0;
         fourth.start(Durability.DURABLE);
-        assertFalse(fourth.node().isLaterLife());
+        assertFalse(fourth.node().isLaterIncarnation());
         bench.ask(Bench.SETTINGS.checkpointInterval());
         bench.pass(SECOND_MICROS);
         assertTrue(fourth.rejoins > 0);
@@ -176,7 +176,7 @@ class ReplicaNodeTest {
             bench.pass(3 * SECOND_MICROS);
             for (int number = 0; number < 4; number++) {
                 assertTrue(bench.seat(number).sequence() >= before, "replica " + number + " in round " + round);
-                assertFalse(bench.seat(number).node().isLaterLife());
+                assertFalse(bench.seat(number).node().isLaterIncarnation());
             }
             assertAllAreEqual();
         }

@@ -55,7 +55,7 @@ class OvertakenReplicaTest extends TakingReplica {
         namedByAll(OLD);
         periodsInVain();
         namedByAll(OLD);
-        assertEquals(nowMicros + PATIENCE_MICROS, transfer.nextWakeMicros());
+        assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
         assertEquals(List.of(ask(1, new AskManifest(8))), later());
         assertEquals(List.of(chunk(1, OLD, 0), chunk(2, OLD, 1)), givesManifest(1, OLD));
         givesChunk(1, OLD, 0);
@@ -76,10 +76,10 @@ class OvertakenReplicaTest extends TakingReplica {
         isLeftWhenLateFiveTimes(0, NEW);
     }
 
-    private void namedByAll(Snapshot donation) {
-        names(0, donation);
-        names(1, donation);
-        names(2, donation);
+    private void namedByAll(Snapshot snapshot) {
+        names(0, snapshot);
+        names(1, snapshot);
+        names(2, snapshot);
     }
 
     /** Until all are asked for another state. */

@@ -70,7 +70,7 @@ class SnapshotServerTest {
         transfer.tick(nowMicros);
         transfer.keep(Snapshots.of(8 * 40, "state 40"));
         assertEquals(List.of(answer(2, new Gone(8))), hear(2, new AskChunk(8, 1)));
-        assertEquals(TransferSettings.DONATIONS_KEPT, transfer.donations());
+        assertEquals(TransferSettings.SNAPSHOTS_KEPT, transfer.snapshots());
     }
 
     @Test
@@ -81,9 +81,9 @@ class SnapshotServerTest {
                 hear(later % 3, new AskManifest(8L * older));
             }
             hear(later % 3, new AskManifest(8L * Math.max(1, later - 1)));
-            assertTrue(transfer.donations() <= TransferSettings.donationsMax(4), () -> "" + transfer.donations());
+            assertTrue(transfer.snapshots() <= TransferSettings.snapshotsMax(4), () -> "" + transfer.snapshots());
         }
-        assertEquals(5, TransferSettings.donationsMax(4));
+        assertEquals(5, TransferSettings.snapshotsMax(4));
     }
 
     @Test

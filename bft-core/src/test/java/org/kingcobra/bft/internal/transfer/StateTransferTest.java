@@ -94,7 +94,7 @@ class StateTransferTest extends TakingReplica {
     void whoHasNotAnsweredIsAskedAgain() {
         transfer.start(nowMicros);
         namesNone(1);
-        assertEquals(nowMicros + PATIENCE_MICROS, transfer.nextWakeMicros());
+        assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
         assertEquals(List.of(), transfer.tick(nowMicros));
         assertEquals(askEach(0, 2), later());
     }
@@ -223,7 +223,7 @@ class StateTransferTest extends TakingReplica {
     @Test
     void aSilentDonorIsOvertakenByTheNext() {
         allName(NEW);
-        assertEquals(nowMicros + PATIENCE_MICROS, transfer.nextWakeMicros());
+        assertEquals(nowMicros + TIMEOUT_MICROS, transfer.nextWakeMicros());
         assertEquals(List.of(ask(1, new AskManifest(16))), later());
         assertEquals(List.of(chunk(2, NEW, 0), chunk(1, NEW, 1)), givesManifest(1, NEW));
         assertEquals(List.of(chunk(2, NEW, 0), chunk(0, NEW, 1)), later());
@@ -244,7 +244,7 @@ class StateTransferTest extends TakingReplica {
     @Test
     void aDonorThatWasLateHasHalfAsManyQuestionsAndOneMoreForEachAnswerInTime() {
         StateTransfer eager = new StateTransfer(
-                Snapshots.MEMBERSHIP, 3, new TransferSettings(Snapshots.CHUNK_BYTES, PATIENCE_MICROS, 8));
+                Snapshots.MEMBERSHIP, 3, new TransferSettings(Snapshots.CHUNK_BYTES, TIMEOUT_MICROS, 8));
         Snapshot state = Snapshots.of(16, "a state of more pieces than can be asked for at one time");
         eager.start(0);
         eager.received(1, new NewestCheckpoint(Optional.empty()), 0);
@@ -252,9 +252,9 @@ class StateTransferTest extends TakingReplica {
         eager.received(0, new NewestCheckpoint(Optional.of(state.checkpoint())), 0);
         assertEquals(
                 8, eager.received(0, new FoundManifest(16, state.manifest()), 0).size());
-        assertEquals(4, eager.tick(PATIENCE_MICROS).size());
+        assertEquals(4, eager.tick(TIMEOUT_MICROS).size());
         FoundChunk inTime = new FoundChunk(16, 0, state.chunk(0).orElseThrow());
-        assertEquals(2, eager.received(0, inTime, PATIENCE_MICROS).size());
+        assertEquals(2, eager.received(0, inTime, TIMEOUT_MICROS).size());
     }
 
     @Test

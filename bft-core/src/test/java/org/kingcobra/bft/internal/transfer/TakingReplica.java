@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage.NewestCheckpoint;
 
 /** Replica 3 of 4 takes a state; the test says what the others answer. */
 abstract class TakingReplica {
-    static final long PATIENCE_MICROS = Snapshots.SETTINGS.answerMicros();
+    static final long TIMEOUT_MICROS = Snapshots.SETTINGS.answerMicros();
     static final Snapshot OLD = Snapshots.of(8, "0000111122223333");
     static final Snapshot NEW = Snapshots.of(16, "0000999922224444");
 
@@ -29,26 +29,26 @@ abstract class TakingReplica {
         return transfer.received(from, message, nowMicros);
     }
 
-    List<TransferEffect> names(int from, Snapshot donation) {
-        return hear(from, new NewestCheckpoint(Optional.of(donation.checkpoint())));
+    List<TransferEffect> names(int from, Snapshot snapshot) {
+        return hear(from, new NewestCheckpoint(Optional.of(snapshot.checkpoint())));
     }
 
     List<TransferEffect> namesNone(int from) {
         return hear(from, new NewestCheckpoint(Optional.empty()));
     }
 
-    List<TransferEffect> givesManifest(int from, Snapshot donation) {
-        return hear(from, new FoundManifest(donation.sequence(), donation.manifest()));
+    List<TransferEffect> givesManifest(int from, Snapshot snapshot) {
+        return hear(from, new FoundManifest(snapshot.sequence(), snapshot.manifest()));
     }
 
-    List<TransferEffect> givesChunk(int from, Snapshot donation, int index) {
+    List<TransferEffect> givesChunk(int from, Snapshot snapshot, int index) {
         return hear(
                 from,
-                new FoundChunk(donation.sequence(), index, donation.chunk(index).orElseThrow()));
+                new FoundChunk(snapshot.sequence(), index, snapshot.chunk(index).orElseThrow()));
     }
 
     List<TransferEffect> later() {
-        nowMicros += PATIENCE_MICROS;
+        nowMicros += TIMEOUT_MICROS;
         return transfer.tick(nowMicros);
     }
 
@@ -64,16 +64,16 @@ abstract class TakingReplica {
         return questions;
     }
 
-    static TransferEffect chunk(int of, Snapshot donation, int index) {
-        return ask(of, new AskChunk(donation.sequence(), index));
+    static TransferEffect chunk(int of, Snapshot snapshot, int index) {
+        return ask(of, new AskChunk(snapshot.sequence(), index));
     }
 
-    static TransferEffect show(Snapshot donation) {
-        return new TransferEffect.Show(donation.checkpoint());
+    static TransferEffect show(Snapshot snapshot) {
+        return new TransferEffect.Show(snapshot.checkpoint());
     }
 
-    static TransferEffect.Install install(Snapshot donation) {
-        return new TransferEffect.Install(donation);
+    static TransferEffect.Install install(Snapshot snapshot) {
+        return new TransferEffect.Install(snapshot);
     }
 
     static Set<Integer> suspects(List<TransferEffect> effects) {
@@ -87,19 +87,19 @@ abstract class TakingReplica {
     }
 
     /** All three have it, so that replica 0 is asked for the manifest. */
-    void allName(Snapshot donation) {
+    void allName(Snapshot snapshot) {
         transfer.start(nowMicros);
-        names(0, donation);
-        names(1, donation);
-        assertEquals(List.of(ask(0, new AskManifest(donation.sequence()))), names(2, donation));
+        names(0, snapshot);
+        names(1, snapshot);
+        assertEquals(List.of(ask(0, new AskManifest(snapshot.sequence()))), names(2, snapshot));
     }
 
     /** However many chunks it gives meanwhile: then everybody is asked anew. */
-    void isLeftWhenLateFiveTimes(int donor, Snapshot donation) {
+    void isLeftWhenLateFiveTimes(int donor, Snapshot snapshot) {
         List<TransferEffect> effects = new ArrayList<>();
         for (int late = 0; late < 5; late++) {
             assertFalse(effects.contains(ask(1, new AskCheckpoint())), "after " + late);
-            givesChunk(donor, donation, late / 2);
+            givesChunk(donor, snapshot, late / 2);
             effects = later();
         }
         assertTrue(effects.contains(ask(1, new AskCheckpoint())), effects::toString);
