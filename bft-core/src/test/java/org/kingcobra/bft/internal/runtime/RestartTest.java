@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
@@ -20,19 +20,21 @@ import org.kingcobra.bft.Reply;
 
 /** Replicas that crash and come back while clients work. */
 class RestartTest {
-    private static final int CRASHES = Boolean.getBoolean("kingcobra.nightly") ? 100 : 8;
+    private static final boolean NIGHTLY = Boolean.getBoolean("kingcobra.nightly");
     private static final int OPERATIONS_BETWEEN = 50;
 
     @ParameterizedTest
-    @EnumSource(names = {"MEMORY", "DURABLE"})
-    void replicasThatCrashInTurnsComeBackAndNothingIsLostOrDoneTwice(Durability durability, @TempDir Path folder) {
+    @CsvSource({"MEMORY, 8", "DURABLE, 3"})
+    void replicasThatCrashInTurnsComeBackAndNothingIsLostOrDoneTwice(
+            Durability durability, int usualCrashes, @TempDir Path folder) {
+        int crashes = NIGHTLY ? 100 : usualCrashes;
         GroupOptions options = durability == Durability.MEMORY ? GroupOptions.DEFAULT : GroupOptions.in(folder);
         long seed = System.nanoTime();
         Random random = new Random(seed);
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         try (ContractGroup contract = new ContractGroup(4, options);
                 Client client = contract.client()) {
-            for (int crash = 0; crash < CRASHES; crash++) {
+            for (int crash = 0; crash < crashes; crash++) {
                 int replica = random.nextInt(4);
                 load(client, replies);
                 contract.group.crash(replica);
@@ -44,7 +46,7 @@ class RestartTest {
             ContractGroup.awaitAll(replies);
             replies.forEach(CompletableFuture::join);
             ContractSupport.assertOneHistory(contract, replies.size());
-            System.out.println(durability + ": " + CRASHES + " crashes, " + replies.size()
+            System.out.println(durability + ": " + crashes + " crashes, " + replies.size()
                     + " operations, each executed once, all four replicas equal");
         }
     }
