@@ -53,6 +53,7 @@ public interface ReplicaGroup extends AutoCloseable {
      * goes on; until then it counts as faulty.
      *
      * @throws IllegalStateException if it runs, or the engine does not let replicas come back ({@link EngineGuarantees})
+     * @throws GroupStoppedException if the whole group has stopped: close it, and start it again from its folder
      */
     void restart(int replica);
 

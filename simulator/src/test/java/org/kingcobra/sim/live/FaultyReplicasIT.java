@@ -1,5 +1,6 @@
 package org.kingcobra.sim.live;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -60,6 +61,11 @@ class FaultyReplicasIT {
         @Override
         public Reply apply(Ordered command) {
             count++;
+            return Reply.done(Long.toString(count));
+        }
+
+        @Override
+        public Reply read(ByteString query) {
             return Reply.done(Long.toString(count));
         }
 
@@ -135,5 +141,6 @@ class FaultyReplicasIT {
             assertTrue(counts.add(count) && count > answered && count <= answered + answers, "count " + count);
         }
         answered += answers;
+        assertEquals(Integer.toString(answered), client.read("").text());
     }
 }

@@ -122,6 +122,16 @@ public final class ReplicaHost {
         return reply;
     }
 
+    /** The work of the {@link #read} that has just returned, in steps. */
+    public long readSteps() {
+        return WorkShares.CLIENT_STEPS_MAX - parts.journal.work().stepsLeft();
+    }
+
+    /** What services threw in reads since the last batch, to be logged. */
+    public List<ServiceFailure> takeFailures() {
+        return parts.failures.take();
+    }
+
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     private Reply query(int tag, ByteString query) {
         OptionalInt position = parts.services.position(tag);

@@ -1,10 +1,12 @@
 package org.kingcobra.bft.internal.replica;
 
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Reply;
@@ -14,6 +16,7 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
 /**
@@ -22,6 +25,15 @@ import org.kingcobra.bft.model.Limits;
  */
 public final class PendingReads {
     static final int CLIENTS_MAX = 64;
+
+    /** Work for all reads between two settles, about 5 ms. The last read may exceed it. Ordering goes on in between. */
+    static final long ROUND_STEPS = 1 << 18;
+
+    /** A larger result is withheld. The client then orders the read, where the answers of a batch are bounded. */
+    static final int RESULT_BYTES_MAX = 16 << 10;
+
+    /** What any read costs. */
+    private static final long READ_STEPS = 1 << 10;
 
     /**
      * One read. The shell knows the client by its link.
@@ -37,7 +49,10 @@ public final class PendingReads {
     private final Supplier<ReplicaHost> host;
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
-    private final TreeMap<ClientId, ArrayDeque<Held>> byClient = new TreeMap<>();
+    /** The client that was served longest ago comes first. */
+    private final Map<ClientId, ArrayDeque<Held>> byClient = new LinkedHashMap<>();
+
+    private long stepsLeft = ROUND_STEPS;
 
     /** @param mark empty while the replica must not answer */
     PendingReads(Supplier<ReplicaHost> host, Supplier<Optional<ReadMark>> mark, long holdMicros) {
@@ -60,23 +75,37 @@ public final class PendingReads {
         }
     }
 
-    /** Answers the reads that the state now satisfies. */
+    /** Begins a round: answers the reads that the state now satisfies, as far as its work reaches. */
     void settle(long nowMicros) {
-        if (!byClient.isEmpty()) {
-            for (ArrayDeque<Held> held : byClient.values()) {
-                held.removeIf(read -> nowMicros > read.untilMicros() || tryAnswer(read.request()));
+        stepsLeft = ROUND_STEPS;
+        for (int turns = byClient.size(); turns > 0 && stepsLeft > 0; turns--) {
+            ClientId client = byClient.keySet().iterator().next();
+            ArrayDeque<Held> held = requireNonNull(byClient.remove(client));
+            held.removeIf(read -> nowMicros > read.untilMicros() || tryAnswer(read.request()));
+            if (!held.isEmpty()) {
+                byClient.put(client, held);
             }
-            byClient.values().removeIf(ArrayDeque::isEmpty);
         }
+    }
+
+    /** Whether reads wait for the next round. */
+    boolean isBusy() {
+        return stepsLeft <= 0 && !byClient.isEmpty();
     }
 
     private boolean tryAnswer(ReadRequest request) {
         ReplicaHost state = host.get();
-        Optional<ReadMark> current = state.sequence() < request.minimum() ? Optional.empty() : mark.get();
+        Optional<ReadMark> current =
+                stepsLeft <= 0 || state.sequence() < request.minimum() ? Optional.empty() : mark.get();
         current.ifPresent(at -> {
             check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
             Reply reply = state.read(request.query().service(), request.query().payload());
-            request.reply().accept(FastRead.Answer.of(at, ReadResults.encode(reply)));
+            stepsLeft -= READ_STEPS + state.readSteps();
+            request.reply()
+                    .accept(
+                            reply.result().size() <= RESULT_BYTES_MAX
+                                    ? FastRead.Answer.of(at, ReadResults.encode(reply))
+                                    : new FastRead.Answer(at, Digest.ZERO, Optional.empty()));
         });
         return current.isPresent();
     }

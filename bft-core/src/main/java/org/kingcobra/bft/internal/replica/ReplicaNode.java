@@ -155,7 +155,9 @@ public final class ReplicaNode {
     }
 
     private long ownWakeMicros() {
-        long next = checkpoints.isBusy() ? nowMicros : Math.min(order.nextWakeMicros(), transfer.nextWakeMicros());
+        long next = checkpoints.isBusy() || reads.isBusy()
+                ? nowMicros
+                : Math.min(order.nextWakeMicros(), transfer.nextWakeMicros());
         return barrier.isStuck() ? retryMicros : next;
     }
 

@@ -219,6 +219,8 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
         synchronized (clients) {
             if (closed) {
                 throw new GroupClosedException();
+            } else if (stops.isGroupStopped()) {
+                throw stops.reason();
             }
             replicas.get(replica).restart();
             replicas.stream().filter(other -> other.seat != replica).forEach(other -> other.linked(replica));

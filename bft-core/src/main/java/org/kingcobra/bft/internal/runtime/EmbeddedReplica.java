@@ -87,11 +87,17 @@ abstract class EmbeddedReplica {
 
     /** A batch was executed: says what failed, and answers. */
     final void executed(Execution execution) {
-        var unused = failures.write(execution.failures(), System.nanoTime());
+        log(execution.failures());
         worked |= isOfAClient(execution);
         executed = Math.max(executed, execution.sequence());
         if (isRunning()) {
             replies.send(execution);
+        }
+    }
+
+    final void log(List<ServiceFailure> thrown) {
+        if (!thrown.isEmpty()) {
+            var unused = failures.write(thrown, System.nanoTime());
         }
     }
 

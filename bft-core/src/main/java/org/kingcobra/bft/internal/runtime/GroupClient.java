@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
+
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -11,12 +13,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Client.Subscription;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
@@ -58,16 +61,15 @@ final class GroupClient implements Client, ReplySink {
     private final Executor mailbox;
     private final Completions completions;
     private final ReentrantLock lock = new ReentrantLock();
-    private final AtomicInteger mailed = new AtomicInteger();
+    private final AtomicLong mailedBytes = new AtomicLong();
     private final ClientCore<Awaited> core;
     private final FaultLog faults;
     private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private boolean lingering;
+    private final AtomicBoolean closed = new AtomicBoolean();
     private long wakeMicros = Long.MAX_VALUE;
     /** Why it sends nothing any more. */
     private @Nullable Supplier<ClientException> end;
-
-    private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
      * @param room for operations that are not answered
@@ -94,7 +96,6 @@ final class GroupClient implements Client, ReplySink {
                 group.readsUnordered() ? READ_TRY_MICROS : 0);
     }
 
-    /** What the core asks for. */
     private final class Io implements ClientCore.ClientIo<Awaited> {
         @Override
         public Genesis genesis() {
@@ -120,10 +121,6 @@ final class GroupClient implements Client, ReplySink {
         public Awaited successor(Awaited caller, boolean isOnItsWay) {
             return new Awaited(new CompletableFuture<>(), isOnItsWay ? caller.bytes() : 0, false);
         }
-    }
-
-    private static long nowMicros() {
-        return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
     }
 
     /** Runs a step of the core and performs its effects. */
@@ -322,17 +319,19 @@ final class GroupClient implements Client, ReplySink {
 
     @Override
     public void receive(int replica, SignedReply reply) {
-        deliver(() -> core.receive(replica, reply, nowMicros()), reply.getLeaf().size() <= INLINE_BYTES_MAX);
+        deliver(
+                () -> core.receive(replica, reply, nowMicros()),
+                1 + reply.getLeaf().size());
     }
 
     @Override
     public void notice(int replica, Notice notice) {
-        deliver(() -> core.receive(replica, notice, nowMicros()), false);
+        deliver(() -> core.receive(replica, notice, nowMicros()), 1 + INLINE_BYTES_MAX);
     }
 
     /** A lone call saves a thread hand-over: the replica's thread does the step, if it need not wait or overtake. */
-    private void deliver(Runnable step, boolean isSmall) {
-        if (isSmall && mailed.get() == 0 && lock.tryLock()) {
+    private void deliver(Runnable step, int bytes) {
+        if (bytes <= INLINE_BYTES_MAX && mailedBytes.get() == 0 && lock.tryLock()) {
             try {
                 if (core.isLightlyLoaded()) {
                     Workers.guarded(step);
@@ -342,10 +341,11 @@ final class GroupClient implements Client, ReplySink {
                 unlockAndPerform();
             }
         }
-        mailed.incrementAndGet();
-        mailbox.execute(() -> act(() -> {
-            mailed.decrementAndGet();
-            step.run();
+        boolean isFull = mailedBytes.addAndGet(bytes) > group.pastBytesMax(); // then the replica's thread helps
+        Executor where = isFull ? Runnable::run : mailbox;
+        where.execute(() -> act(() -> {
+            mailedBytes.addAndGet(-bytes);
+            Workers.guarded(step);
         }));
     }
 

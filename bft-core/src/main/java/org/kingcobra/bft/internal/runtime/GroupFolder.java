@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.runtime;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -9,16 +12,21 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.IntStream;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.crypto.KeyFiles;
 import org.kingcobra.bft.crypto.KeyFiles.KeyFileException;
+import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -30,7 +38,7 @@ import org.kingcobra.bft.model.Identity;
  */
 record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static final String GENESIS = "genesis";
-    private static final String INTERVAL = "checkpoint-interval";
+    private static final String RULES = "rules";
 
     /** The files are protected by who may read them: whoever starts the group must be able to without being asked. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
@@ -53,10 +61,13 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * @param ifNew what it is to be if the folder holds none
      * @throws GroupStartException if the folder cannot be read or written, or holds a group of another size
      */
-    static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew, int intervalIfNew) {
+    static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew, GroupOptions options) {
+        if (Files.exists(folder) && !Files.isDirectory(folder)) {
+            throw new GroupStartException("expected a directory for the group, found a file: " + folder);
+        }
         try (FileStorage files = FileStorage.open(folder)) {
             if (!files.files().contains(GENESIS)) {
-                setUp(folder, files, ifNew, identitiesIfNew, intervalIfNew);
+                setUp(folder, files, ifNew, identitiesIfNew, options);
             }
             Genesis genesis = decode(folder, files.read(GENESIS));
             if (!genesis.size().equals(ifNew.size())) {
@@ -69,24 +80,53 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         }
     }
 
-    /** The interval that the group's logs were written with, whatever heap it has now. */
-    static int checkpointInterval(Path folder) {
-        Path file = folder.resolve(INTERVAL);
-        String expected = "expected a checkpoint interval in " + file + ": restore the file, or choose another folder";
+    /**
+     * The rules of the group's first start. They decide which operations a batch executes, so a replay of the log under
+     * the rules of another heap would lose acknowledged commands.
+     */
+    static HostRules rules(Path folder, EngineSettings settings) {
+        Path file = folder.resolve(RULES);
+        String expected = "expected the group's rules in " + file
+                + ": restore the file. Folders of earlier versions cannot be opened";
         try {
             String text = Files.readString(file);
-            return IntStream.rangeClosed(1, SmartEngine.CHECKPOINT_INTERVAL_MAX)
-                    .filter(interval -> text.equals(intervalText(interval)))
-                    .findAny()
-                    .orElseThrow(() -> new GroupStartException(expected));
-        } catch (IOException e) {
+            Map<String, String> values = Splitter.on('\n')
+                    .omitEmptyStrings()
+                    .withKeyValueSeparator(' ')
+                    .split(text);
+            ToIntFunction<String> number = name -> Integer.parseInt(values.getOrDefault(name, ""));
+            HostRules rules = new HostRules(
+                    number.applyAsInt("window"),
+                    number.applyAsInt("checkpointInterval"),
+                    number.applyAsInt("clientsMax"),
+                    number.applyAsInt("rememberedBytesMax"),
+                    number.applyAsInt("pageBytes"));
+            EngineSettings first = new EngineSettings(
+                    settings.leaderTimeoutMillis(),
+                    number.applyAsInt("batchEnvelopesMax"),
+                    number.applyAsInt("envelopeBytesMax"));
+            checkArgument(text.equals(rulesText(rules, first)), "its digest differs");
+            if (!first.equals(settings)) {
+                throw new GroupStartException(
+                        "expected the limits of the group's first start, " + first + ", got " + settings);
+            }
+            return rules;
+        } catch (IOException | IllegalArgumentException e) {
             throw new GroupStartException(expected, e);
         }
     }
 
-    /** Written twice, so that damage shows. */
-    private static String intervalText(int interval) {
-        return (interval + "\n").repeat(2);
+    private static String rulesText(HostRules rules, EngineSettings settings) {
+        String text = String.join(
+                "\n",
+                "window " + rules.window(),
+                "checkpointInterval " + rules.checkpointInterval(),
+                "clientsMax " + rules.clientsMax(),
+                "rememberedBytesMax " + rules.rememberedBytesMax(),
+                "pageBytes " + rules.pageBytes(),
+                "batchEnvelopesMax " + settings.batchEnvelopesMax(),
+                "envelopeBytesMax " + settings.envelopeBytesMax());
+        return text + "\ndigest " + Digest.of(ByteString.copyFromUtf8(text)) + "\n";
     }
 
     private static List<Identity> keys(Path folder, Genesis genesis) throws KeyFileException {
@@ -103,7 +143,8 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         return identities;
     }
 
-    private static void setUp(Path folder, FileStorage files, Genesis genesis, List<Identity> identities, int interval)
+    private static void setUp(
+            Path folder, FileStorage files, Genesis genesis, List<Identity> identities, GroupOptions options)
             throws IOException, KeyFileException {
         for (int seat = 0; seat < identities.size(); seat++) {
             Path key = key(folder, seat);
@@ -122,8 +163,9 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                 write(folder, own, () -> FirstBoot.init(own));
             }
         }
-        files.delete(INTERVAL);
-        write(folder, files, () -> files.append(INTERVAL, ByteString.copyFromUtf8(intervalText(interval))));
+        String rules = rulesText(SmartEngine.rulesForThisHeap(options, identities.size()), options.settings());
+        files.delete(RULES);
+        write(folder, files, () -> files.append(RULES, ByteString.copyFromUtf8(rules)));
         write(folder, files, () -> files.append(GENESIS, encode(genesis)));
     }
 

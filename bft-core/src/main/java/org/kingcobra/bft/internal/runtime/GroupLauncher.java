@@ -50,8 +50,7 @@ public final class GroupLauncher implements Replicas.Launcher {
         } else if (options.folder().isEmpty()) {
             group = smart(genesis, identities, options, List.of(mounts), wrapper);
         } else {
-            GroupFolder folder = GroupFolder.open(
-                    options.folder().get().path(), genesis, identities, SmartEngine.checkpointInterval(options));
+            GroupFolder folder = GroupFolder.open(options.folder().get().path(), genesis, identities, options);
             if (options.nonce().isPresent() && !folder.genesis().equals(genesis)) {
                 throw new GroupStartException(
                         "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());
@@ -85,6 +84,9 @@ public final class GroupLauncher implements Replicas.Launcher {
             EmbeddedGroup group = new EmbeddedGroup(genesis, replicas, engine, options);
             isStarted = true;
             return group;
+        } catch (OutOfMemoryError e) {
+            throw new GroupStartException(
+                    "the replicas' states and logs do not fit into the heap: start Java with a larger -Xmx", e);
         } finally {
             if (!isStarted) {
                 replicas.forEach(SmartReplica::end);

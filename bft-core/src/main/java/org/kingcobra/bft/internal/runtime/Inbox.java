@@ -2,14 +2,15 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * What waits for one replica's thread. Messages of replicas and requests of clients have room of their own, so that a crowd of clients
- * keeps no vote out. What finds no room is dropped: replicas repeat themselves, and clients get BUSY.
+ * The inputs of one replica's thread. Each peer has room of its own, and so have the clients together. So no flood keeps
+ * a vote out. An input without room is dropped: replicas repeat their messages, and clients get BUSY.
  */
 final class Inbox {
     /** Something that is to happen to a replica. */
@@ -30,16 +31,21 @@ final class Inbox {
         record Query(PendingReads.ReadRequest request) implements Input {}
     }
 
+    /** What an input takes in memory beside its bytes, rounded up. */
+    private static final int OVERHEAD_BYTES = 128;
+
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
     private ArrayDeque<Input> waiting = new ArrayDeque<>();
-    private long frameBytes;
-    private long requestBytes;
+    /** By seat; the clients come last. */
+    private final long[] usedBytes;
+
     private boolean isParked;
 
-    /** @param bytesMax room for the messages of all replicas together, and as much for requests */
-    Inbox(long bytesMax) {
+    /** @param bytesMax room for each peer, and for all clients. The last input may exceed it */
+    Inbox(long bytesMax, int replicas) {
+        this.usedBytes = new long[replicas + 1];
         this.bytesMax = bytesMax;
     }
 
@@ -62,23 +68,19 @@ final class Inbox {
     }
 
     private boolean takeRoom(Input input) {
+        int clients = usedBytes.length - 1;
         if (input instanceof Input.Frame frame) {
-            frameBytes += frame.bytes().size();
-            return frameBytes <= bytesMax || giveBack(frame.bytes().size(), 0);
+            return takeRoom(frame.from(), frame.bytes().size());
         } else if (input instanceof Input.Request request) {
-            requestBytes += request.bytes().size();
-            return requestBytes <= bytesMax || giveBack(0, request.bytes().size());
-        } else if (input instanceof Input.Query) {
-            requestBytes += Limits.UNORDERED_QUERY_BYTES_MAX;
-            return requestBytes <= bytesMax || giveBack(0, Limits.UNORDERED_QUERY_BYTES_MAX);
+            return takeRoom(clients, request.bytes().size());
         }
-        return true;
+        return !(input instanceof Input.Query) || takeRoom(clients, Limits.UNORDERED_QUERY_BYTES_MAX);
     }
 
-    private boolean giveBack(long ofFrames, long ofRequests) {
-        frameBytes -= ofFrames;
-        requestBytes -= ofRequests;
-        return false;
+    private boolean takeRoom(int sender, long bytes) {
+        boolean hasRoom = usedBytes[sender] < bytesMax;
+        usedBytes[sender] += hasRoom ? OVERHEAD_BYTES + bytes : 0;
+        return hasRoom;
     }
 
     /** All that waits, in order of arrival; waits itself for so long if there is nothing. Called by the replica's thread alone. */
@@ -93,8 +95,7 @@ final class Inbox {
             isParked = false;
             ArrayDeque<Input> taken = waiting;
             waiting = new ArrayDeque<>();
-            frameBytes = 0;
-            requestBytes = 0;
+            Arrays.fill(usedBytes, 0);
             return taken;
         } finally {
             lock.unlock();

@@ -8,6 +8,7 @@ import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -16,7 +17,7 @@ final class SmartEngine implements OrderingEngine {
     static final String NAME = "smart";
 
     /** A checkpoint digests every page that changed, which under random writes is the whole state. */
-    static final int CHECKPOINT_INTERVAL_MAX = 256;
+    private static final int CHECKPOINT_INTERVAL_MAX = 256;
     /** One part in so many of the heap is for batches that are kept for others, if all are as large as they may be. */
     private static final int KEPT_BATCHES_SHARE = 4;
 
@@ -34,13 +35,11 @@ final class SmartEngine implements OrderingEngine {
     }
 
     /** The protocol's settings for a group with these options. */
-    static OrderSettings settings(GroupOptions options) {
+    static OrderSettings settings(GroupOptions options, HostRules rules) {
         OrderSettings usual = OrderSettings.DEFAULT;
         return new OrderSettings(
-                usual.window(),
-                options.folder()
-                        .map(folder -> GroupFolder.checkpointInterval(folder.path()))
-                        .orElseGet(() -> checkpointInterval(options)),
+                rules.window(),
+                rules.checkpointInterval(),
                 options.settings().batchEnvelopesMax(),
                 options.settings().envelopeBytesMax(),
                 usual.pendingEnvelopesMax(),
@@ -50,13 +49,25 @@ final class SmartEngine implements OrderingEngine {
                 OrderSettings.Shortcuts.USUAL);
     }
 
-    /** Batches are kept until the second checkpoint after them, so a small heap takes checkpoints more often. */
-    static int checkpointInterval(GroupOptions options) {
+    /** A group in a folder keeps the rules of its first start. */
+    static HostRules rules(GroupOptions options, int replicas) {
+        return options.folder()
+                .map(folder -> GroupFolder.rules(folder.path(), options.settings()))
+                .orElseGet(() -> rulesForThisHeap(options, replicas));
+    }
+
+    /**
+     * Batches are kept until the second checkpoint after them, so a small heap takes checkpoints more often. Each replica
+     * of a folder reads its own copy of them when it starts.
+     */
+    static HostRules rulesForThisHeap(GroupOptions options, int replicas) {
         int window = OrderSettings.DEFAULT.window();
-        long batches = Runtime.getRuntime().maxMemory()
-                / KEPT_BATCHES_SHARE
-                / options.settings().envelopeBytesMax();
-        return (int) Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2));
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        int copies = options.folder().isPresent() ? replicas : 1;
+        long batches =
+                heapBytes / KEPT_BATCHES_SHARE / copies / options.settings().envelopeBytesMax();
+        int interval = (int) Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2));
+        return new HostRules(window, interval).withinHeap(heapBytes / replicas);
     }
 
     @Override

@@ -81,10 +81,10 @@ final class SmartReplica extends EmbeddedReplica {
         this.genesis = member.genesis();
         this.mounts = mounts;
         this.links = links;
-        this.settings = SmartEngine.settings(options);
+
         int n = genesis.size().n();
-        this.rules = new HostRules(settings.window(), settings.checkpointInterval())
-                .withinHeap(Runtime.getRuntime().maxMemory() / n); // one process holds them all
+        this.rules = SmartEngine.rules(options, n);
+        this.settings = SmartEngine.settings(options, rules);
         this.inboxBytes = HeapShares.ofThisMachine(n).verified();
         this.disk = new ReplicaDisk(options.folder(), genesis, seat);
     }
@@ -167,7 +167,7 @@ final class SmartReplica extends EmbeddedReplica {
         /** For the node. Fair: who looks at the state would else wait for the end of the load. */
         private final ReentrantLock lock = new ReentrantLock(true);
 
-        private final Inbox inbox = new Inbox(inboxBytes);
+        private final Inbox inbox = new Inbox(inboxBytes, genesis.size().n());
         private final Thread thread = ServiceThread.ordinary(seat, this);
         private final CheckedEnvelopes envelopes;
         private final HostValidation validation;
@@ -249,6 +249,7 @@ final class SmartReplica extends EmbeddedReplica {
                 }
                 if (isAlive) {
                     node.settle(nowMicros());
+                    log(node.host().takeFailures());
                 }
             });
         }

@@ -37,6 +37,11 @@ final class Workers implements Executor {
     /** Whether this thread runs a callback or a listener of this group's. */
     private final ThreadLocal<Boolean> calling = ThreadLocal.withInitial(() -> false);
 
+    /** The clients' monotonic clock. */
+    static long nowMicros() {
+        return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
+    }
+
     private static ThreadFactory named(String what) {
         return new ThreadFactoryBuilder()
                 .setNameFormat("kingcobra-" + what + "-%d")

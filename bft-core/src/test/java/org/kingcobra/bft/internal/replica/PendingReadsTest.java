@@ -9,22 +9,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
 
 class PendingReadsTest {
     private static final long HOLD_MICROS = 1_000;
 
+    private long readSteps;
+    private int resultBytes;
     private final ReplicaHost host = new ReplicaHost(
-            Replies.GENESIS, new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()), List.of());
+            Replies.GENESIS,
+            new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()),
+            List.of(new Mount(1, "sized", space -> new Service() {
+                @Override
+                public Reply apply(Ordered command, Context context) {
+                    return Reply.DONE;
+                }
+
+                @Override
+                public Reply read(ByteString query) {
+                    space.work().spend(readSteps);
+                    return Reply.done("x".repeat(resultBytes));
+                }
+            })));
     private final PendingReads reads = new PendingReads(
             () -> host, () -> Optional.of(new ReadMark(0, host.sequence(), host.sequence())), HOLD_MICROS);
     private final List<Integer> answered = new ArrayList<>();
@@ -53,6 +75,32 @@ class PendingReadsTest {
         execute(0);
         execute(HOLD_MICROS + 1);
         assertEquals(List.of(0, 2), answered);
+    }
+
+    @Test
+    void expensiveReadsTakeTurnsWithOrderingAndWithOtherClients() {
+        readSteps = PendingReads.ROUND_STEPS;
+        IntStream.range(0, 10).forEach(again -> ask(1, 0));
+        ask(2, 0);
+        assertEquals(List.of(1), answered);
+        assertTrue(reads.isBusy());
+        reads.settle(0);
+        reads.settle(0);
+        assertEquals(List.of(1, 1, 2), answered);
+    }
+
+    @Test
+    void aLargeResultMakesTheClientOrderItsRead() {
+        resultBytes = PendingReads.RESULT_BYTES_MAX + 1;
+        FastRead read = new FastRead(new GroupSize(1), 0);
+        reads.add(
+                new PendingReads.ReadRequest(
+                        new ClientId(Digest.ZERO.bytes()),
+                        0,
+                        new RequestedOperation(1, ByteString.EMPTY),
+                        answer -> read.add(0, answer)),
+                0);
+        assertEquals(FastRead.Next.FALL_BACK, read.next());
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Genesis;
@@ -116,14 +117,32 @@ class GroupInFolderTest {
     }
 
     @Test
-    void aFolderKeepsItsCheckpointInterval() throws IOException {
+    void otherLimitsAndChangedRulesAreRefused() throws IOException {
         start().close();
-        GroupOptions other = GroupOptions.in(folder).withSettings(new EngineSettings(2_000, 400, 1 << 30));
-        assertEquals(
-                SmartEngine.checkpointInterval(GroupOptions.DEFAULT),
-                SmartEngine.settings(other).checkpointInterval());
-        Files.writeString(folder.resolve("checkpoint-interval"), "88\n89\n");
+        GroupOptions other = GroupOptions.in(folder).withSettings(new EngineSettings(2_000, 400, 1 << 20));
+        assertThrows(GroupStartException.class, () -> new ContractGroup(4, other));
+
+        Path rules = folder.resolve("rules");
+        Files.writeString(rules, Files.readString(rules).replace("clientsMax ", "clientsMax 1"));
         assertThrows(GroupStartException.class, this::start);
+    }
+
+    @Test
+    void aFolderKeepsItsRulesWhenAReplicaHasLessHeap() {
+        start().close();
+        GroupOptions options = GroupOptions.in(folder);
+        assertNotEquals(SmartEngine.rulesForThisHeap(options, 4), SmartEngine.rulesForThisHeap(options, 100));
+        assertEquals(SmartEngine.rulesForThisHeap(options, 4), SmartEngine.rules(options, 100));
+    }
+
+    @Test
+    void aStoppedGroupIsStartedFromItsFolderAndNotReplicaByReplica() {
+        try (ContractGroup contract = start()) {
+            contract.crash(1);
+            contract.crash(2);
+            assertThrows(GroupStoppedException.class, () -> contract.group.restart(1));
+        }
+        start().close();
     }
 
     @Test
