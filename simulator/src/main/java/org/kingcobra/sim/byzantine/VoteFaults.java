@@ -2,6 +2,7 @@ package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
@@ -58,6 +59,17 @@ final class VoteFaults {
             Votes.in(message)
                     .filter(vote -> seat.onceIn(4))
                     .ifPresent(vote -> seat.place.send(seat.anyPeer(), Votes.replaced(message, misused(vote))));
+        }
+
+        /** Now and then it votes in the name of every replica, which would be a quorum if its link vouched for them. */
+        @Override
+        public List<Message> instead(int to, Message honest) {
+            if (!(honest instanceof Message.VoteMessage own) || !seat.onceIn(4)) {
+                return List.of(honest);
+            }
+            return IntStream.range(0, seat.replicas())
+                    .<Message>mapToObj(name -> new Message.VoteMessage(underTheNameOf(name, own.vote())))
+                    .toList();
         }
 
         private Vote misused(Vote said) {
