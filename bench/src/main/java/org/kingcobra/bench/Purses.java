@@ -51,7 +51,9 @@ final class Purses {
     /** Of a signed envelope with so many transfers. */
     synchronized int bytesOf(int count) {
         long[] transfers = new long[count];
-        Arrays.setAll(transfers, i -> purses[0][random.nextInt(purses[0].length)] | random.nextInt(PEOPLE));
+        Arrays.setAll(
+                transfers,
+                i -> Holders.transfer(random.nextInt(1, holders.firstCoin(PEOPLE)), 1, random.nextInt(PEOPLE)));
         return new EnvelopeSigner(group.genesis().groupId(), Identities.generate())
                 .sign(1, 1, List.of(new RequestedOperation(Ledger.TAG, holders.command(transfers))))
                 .size();
