@@ -23,13 +23,13 @@ class ReadmeCommandsIT {
     @Test
     void theCommandsShownAreThose() throws IOException {
         assertEquals(
-                List.of("demo --seed 7", "fuse --input docs/examples/readings.csv --tau 1", "sim run --seconds 60"),
+                List.of("sim run --seconds 60", "demo --seed 7", "fuse --input docs/examples/readings.csv --tau 1"),
                 commands());
     }
 
     @Test
     void fusingTheExamplePrintsWhatTheReadmeShows() throws IOException {
-        String command = commands().get(1);
+        String command = commands().get(2);
         List<String> readme = Files.readAllLines(ROOT.resolve("README.md"));
         int start = readme.indexOf("```csv") + 1;
         int length = readme.subList(start, readme.size()).indexOf("```");
@@ -40,7 +40,7 @@ class ReadmeCommandsIT {
 
     @Test
     void theDemoChecksEveryInvariantAndFindsNoneBroken() throws IOException {
-        List<String> lines = run(commands().get(0)).lines().toList();
+        List<String> lines = run(commands().get(1)).lines().toList();
         assertEquals("seed 7", lines.get(0));
         assertTrue(lines.stream().filter(line -> line.startsWith("PASS ")).count() >= 5, lines::toString);
         assertTrue(lines.stream().noneMatch(line -> line.startsWith("FAIL ")), lines::toString);
