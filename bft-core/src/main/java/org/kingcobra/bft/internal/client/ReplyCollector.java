@@ -108,7 +108,11 @@ public final class ReplyCollector {
 
     /** Whether all n replicas answered for good and no f+1 agree. */
     public boolean isHopeless() {
-        return accepted.isEmpty() && hasHeardAll() && answers.countSenders(ReplyCollector::isForGood) == size.n();
+        if (accepted.isPresent() || !hasHeardAll()) {
+            return false;
+        }
+        answers.verify(any -> true); // A link may have damaged some.
+        return answers.countSenders(ReplyCollector::isForGood) == size.n();
     }
 
     /** Unless operations found no room: then there may be another answer to come. */

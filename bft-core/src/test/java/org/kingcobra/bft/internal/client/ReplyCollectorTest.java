@@ -219,6 +219,16 @@ class ReplyCollectorTest {
         assertTrue(replies.isHopeless());
     }
 
+    @Test
+    void answersThatALinkHasDamagedAreNoReasonToGiveUp() {
+        replies.add(0, signed(0, 1, TRUTH));
+        for (int replica = 1; replica < 4; replica++) {
+            replies.add(replica, forged(replica, 1, ByteString.copyFromUtf8("damaged " + replica)));
+        }
+        assertFalse(replies.isHopeless());
+        assertTrue(replies.add(1, signed(1, 1, TRUTH)));
+    }
+
     /** A correct one does so where its envelope finds room bit by bit: the last answer is the whole one. */
     @Test
     void ofAReplicaThatKeepsChangingItsAnswerTheLastOnesCount() {
