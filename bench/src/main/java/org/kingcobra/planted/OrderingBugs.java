@@ -71,7 +71,7 @@ final class OrderingBugs {
                         .among(6),
                 bug(
                         "votes-beyond-the-window",
-                        "a replica votes although it has not executed what lies a window before",
+                        "a replica votes although it has not executed what is a window before",
                         in("Instances", " && sequence <= executed + settings.window()", "")),
                 bug(
                         "votes-before-the-sync",
