@@ -41,6 +41,8 @@
         <bftsmart.version>0.0.8.RELEASE</bftsmart.version>
         <commons-codec.version>1.23.0</commons-codec.version>
         <commons-csv.version>1.14.1</commons-csv.version>
+        <jgrapht.version>1.5.3</jgrapht.version>
+        <ojalgo.version>57.1.0</ojalgo.version>
         <jackson.version>2.22.4</jackson.version>
         <slf4j.version>2.0.20</slf4j.version>
         <picocli.version>4.7.7</picocli.version>
@@ -158,6 +160,16 @@
                 <groupId>org.apache.commons</groupId>
                 <artifactId>commons-csv</artifactId>
                 <version>${commons-csv.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.jgrapht</groupId>
+                <artifactId>jgrapht-core</artifactId>
+                <version>${jgrapht.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.ojalgo</groupId>
+                <artifactId>ojalgo</artifactId>
+                <version>${ojalgo.version}</version>
             </dependency>
             <dependency>
                 <groupId>com.fasterxml.jackson.core</groupId>

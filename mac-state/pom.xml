@@ -21,6 +21,14 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-core</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.jgrapht</groupId>
+            <artifactId>jgrapht-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.ojalgo</groupId>
+            <artifactId>ojalgo</artifactId>
+        </dependency>
     </dependencies>
 
     <build>
