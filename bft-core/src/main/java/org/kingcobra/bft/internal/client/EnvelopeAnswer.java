@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.client;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +26,22 @@ public record EnvelopeAnswer(ByteString client, long firstOperation, List<Reply>
     }
 
     public static Optional<EnvelopeAnswer> parse(ByteString leaf) {
+        return parse(leaf.newCodedInput());
+    }
+
+    /** As {@link #parse(ByteString)}, without copying the results. Each of them keeps the whole leaf in memory. */
+    static Optional<EnvelopeAnswer> view(ByteString leaf) {
+        CodedInputStream input = leaf.newCodedInput();
+        input.enableAliasing(true);
+        return parse(input);
+    }
+
+    private static Optional<EnvelopeAnswer> parse(CodedInputStream leaf) {
         try {
             Leaf told = Leaf.parseFrom(leaf);
+            leaf.checkLastTagWas(0);
             return told.hasReply() ? Optional.of(of(told.getReply())) : Optional.empty();
-        } catch (InvalidProtocolBufferException e) {
+        } catch (IOException e) {
             return Optional.empty(); // not an answer at all: the replica is outvoted by those that answer
         }
     }

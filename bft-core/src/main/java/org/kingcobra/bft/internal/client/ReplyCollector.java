@@ -117,7 +117,7 @@ public final class ReplyCollector {
 
     /** Unless operations found no room: then there may be another answer to come. */
     private static boolean isForGood(ReplicaAnswer answer) {
-        return EnvelopeAnswer.parse(answer.leaf())
+        return EnvelopeAnswer.view(answer.leaf())
                 .filter(told -> told.replies().size() < told.told())
                 .isEmpty();
     }
@@ -239,7 +239,7 @@ public final class ReplyCollector {
             return kind == Kind.CONTRADICTS_ITS_BATCH
                     ? answer.sequence() == truth.sequence()
                             && !answer.position().equals(truth)
-                    : contradicts(answer.leaf(), accepted) && leavesOut(answer, truth);
+                    : leavesOut(answer, truth) && contradicts(answer.leaf(), accepted);
         }
 
         /** Events, and what is no answer at all, differ or do not. */
@@ -247,8 +247,8 @@ public final class ReplyCollector {
             if (told.equals(accepted)) {
                 return false;
             }
-            Optional<EnvelopeAnswer> truth = EnvelopeAnswer.parse(accepted);
-            Optional<EnvelopeAnswer> answer = EnvelopeAnswer.parse(told);
+            Optional<EnvelopeAnswer> truth = EnvelopeAnswer.view(accepted);
+            Optional<EnvelopeAnswer> answer = EnvelopeAnswer.view(told);
             boolean areAnswers = truth.isPresent() && answer.isPresent();
             return !areAnswers || answer.get().contradicts(truth.get());
         }

@@ -7,6 +7,7 @@ import static org.kingcobra.bft.internal.client.Replies.forged;
 import static org.kingcobra.bft.internal.client.Replies.signed;
 
 import com.google.protobuf.ByteString;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,9 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.ReplyCollector.Contradictions;
 import org.kingcobra.bft.internal.client.ReplyCollector.ReceivedAnswers;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 class ReplyCollectorTest {
@@ -31,6 +35,34 @@ class ReplyCollectorTest {
         assertTrue(replies.add(1, signed(1, 1, TRUTH)));
         assertFalse(replies.add(2, signed(2, 1, TRUTH)));
         assertEquals(Optional.of(TRUTH), replies.accepted());
+    }
+
+    /** An envelope that finds no room is answered in many batches, and each answer is compared with the accepted one. */
+    @Test
+    void theSearchForContradictionsCopiesNoLargeResult() {
+        ByteString large = leaf(OperationResult.newBuilder().setResult(ByteString.copyFrom(new byte[1 << 20])));
+        ByteString ahead = leaf(OperationResult.newBuilder().setStatus(HostStatus.AHEAD.code()));
+        for (int sequence = 1; sequence <= 8; sequence++) {
+            for (int replica = 0; replica < 3 + sequence % 2; replica++) {
+                replies.add(replica, signed(replica, sequence, sequence < 8 ? ahead : large));
+            }
+        }
+        assertEquals(Optional.of(large), replies.accepted());
+        assertEquals(List.of(), replies.contradictions());
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertEquals(List.of(), replies.contradictions());
+
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+        assertTrue(bytes < 4L * large.size(), "allocated " + bytes);
+    }
+
+    private static ByteString leaf(OperationResult.Builder result) {
+        return Leaf.newBuilder()
+                .setReply(EnvelopeReply.newBuilder().addResults(result))
+                .build()
+                .toByteString();
     }
 
     @Test
