@@ -22,6 +22,11 @@ public record CoinText(UUID uuid, long denomination) {
         checkArgument(denomination >= 1, "expected a denomination of at least 1, got %s", denomination);
     }
 
+    /** Whether the UUID has the variant of RFC 9562 and one of its versions, 1 to 8. */
+    public boolean isStandardUuid() {
+        return uuid.variant() == 2 && uuid.version() >= 1 && uuid.version() <= 8;
+    }
+
     /** The form {@code uuid:denomination}, in lower case. */
     @Override
     public String toString() {
