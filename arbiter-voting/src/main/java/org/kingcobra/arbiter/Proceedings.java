@@ -12,12 +12,12 @@ import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
-import org.kingcobra.arbiter.tally.Rational;
 import org.kingcobra.arbiter.tally.Tally;
 import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.state.Leases;
 
 /** Takes a case from stage to stage: by its deadlines, or as soon as nobody is awaited any more. */

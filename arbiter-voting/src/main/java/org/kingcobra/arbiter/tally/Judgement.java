@@ -1,6 +1,7 @@
 package org.kingcobra.arbiter.tally;
 
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.Rational;
 
 /**
  * How a panel's votes become the outcome of a case. Votes alone convict nobody: a gap in a disputed coin's trail, or a

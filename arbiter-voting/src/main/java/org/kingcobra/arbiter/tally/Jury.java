@@ -3,6 +3,7 @@ package org.kingcobra.arbiter.tally;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.math.BigInteger;
+import org.kingcobra.bft.model.Rational;
 
 /** Condorcet's jury: how often a panel of arbiters is right who err independently of each other. */
 public final class Jury {

@@ -2,6 +2,8 @@ package org.kingcobra.arbiter.tally;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.kingcobra.bft.model.Rational;
+
 /**
  * What is demanded before anybody is convicted on the word of a panel.
  *

@@ -2,6 +2,8 @@ package org.kingcobra.arbiter.tally;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.kingcobra.bft.model.Rational;
+
 /**
  * What became of somebody's complaints. Their credibility is the mean of the Beta distribution that starts out even: a newcomer
  * is believed half-way, and every judged complaint moves that.

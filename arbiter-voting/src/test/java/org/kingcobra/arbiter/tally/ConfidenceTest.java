@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.tally.Standards.Bayes;
+import org.kingcobra.bft.model.Rational;
 
 /** The numbers of juries, evidence and records: MISSION 3.5. */
 class ConfidenceTest {

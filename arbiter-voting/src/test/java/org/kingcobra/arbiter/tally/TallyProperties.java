@@ -15,6 +15,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.Rational;
 
 class TallyProperties {
     private static final Rational HALF = Rational.of(1, 2);

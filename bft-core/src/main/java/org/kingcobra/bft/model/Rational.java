@@ -1,10 +1,12 @@
-package org.kingcobra.arbiter.tally;
+package org.kingcobra.bft.model;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
 
-/** An exact fraction in lowest terms: probabilities that decide are never rounded on the way. */
+/** An exact fraction in lowest terms: numbers that decide are never rounded on the way. */
 public record Rational(BigInteger numerator, BigInteger denominator) implements Comparable<Rational> {
     public static final Rational ZERO = of(0, 1);
     public static final Rational ONE = of(1, 1);
@@ -21,6 +23,16 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
 
     public static Rational of(long numerator, long denominator) {
         return new Rational(BigInteger.valueOf(numerator), BigInteger.valueOf(denominator));
+    }
+
+    public static Rational of(long whole) {
+        return of(whole, 1);
+    }
+
+    /** The exact value of a decimal. Time and memory grow with its exponent. */
+    public static Rational of(BigDecimal decimal) {
+        BigDecimal plain = decimal.setScale(Math.max(0, decimal.scale()));
+        return new Rational(plain.unscaledValue(), BigInteger.TEN.pow(plain.scale()));
     }
 
     public static Rational perMille(int thousandths) {
@@ -52,6 +64,20 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
     /** One minus this: the probability of the contrary. */
     public Rational complement() {
         return ONE.minus(this);
+    }
+
+    public int signum() {
+        return numerator.signum();
+    }
+
+    /** This fraction rounded to the given precision. */
+    public BigDecimal toDecimal(MathContext precision) {
+        return new BigDecimal(numerator).divide(new BigDecimal(denominator), precision);
+    }
+
+    /** An approximation for reports and pictures. Replicated state must not depend on it. */
+    public double toDouble() {
+        return toDecimal(MathContext.DECIMAL128).doubleValue();
     }
 
     public boolean isProbability() {
