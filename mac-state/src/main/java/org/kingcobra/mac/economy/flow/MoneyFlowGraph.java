@@ -1,0 +1,215 @@
+package org.kingcobra.mac.economy.flow;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Who paid whom: an immutable directed graph with one edge for all payments from one party to another. Amounts are
+ * whole units of money. Their sum fits a {@code long}. The order of the payments does not matter.
+ *
+ * <p>Methods that take a party throw {@link IllegalArgumentException} if the graph lacks it.
+ *
+ * @param <P> what identifies a party, such as a {@code ClientId} or a name
+ */
+public final class MoneyFlowGraph<P extends Comparable<P>> {
+    /** The sum and the number of all payments from one party to another. */
+    public record Edge<P>(P payer, P payee, long amount, long payments) {}
+
+    private final ImmutableList<P> parties;
+    private final ImmutableList<Edge<P>> edges;
+    private final int[] firstEdges;
+    private final long[] inflows;
+    private final long[] outflows;
+    private final long volume;
+    private final long selfPayments;
+
+    /** Indexes of each party's payees, ascending. */
+    final int[][] payees;
+
+    /** Indexes of each party's payers, ascending. */
+    final int[][] payers;
+
+    private MoneyFlowGraph(Builder<P> builder) {
+        parties = ImmutableList.copyOf(builder.sums.keySet());
+        volume = builder.volume;
+        selfPayments = builder.selfPayments;
+        int size = parties.size();
+        firstEdges = new int[size + 1];
+        inflows = new long[size];
+        outflows = new long[size];
+        payees = new int[size][];
+        int[] inDegrees = new int[size];
+        List<Edge<P>> all = new ArrayList<>();
+        builder.sums.forEach((payer, row) -> {
+            int from = index(payer);
+            payees[from] = new int[row.size()];
+            row.forEach((payee, sum) -> {
+                int to = index(payee);
+                payees[from][all.size() - firstEdges[from]] = to;
+                all.add(new Edge<>(payer, parties.get(to), sum.amount, sum.payments));
+                outflows[from] += sum.amount;
+                inflows[to] += sum.amount;
+                inDegrees[to]++;
+            });
+            firstEdges[from + 1] = all.size();
+        });
+        edges = ImmutableList.copyOf(all);
+        payers = Arrays.stream(inDegrees).mapToObj(int[]::new).toArray(int[][]::new);
+        for (int from = size - 1; from >= 0; from--) {
+            for (int to : payees[from]) {
+                payers[to][--inDegrees[to]] = from;
+            }
+        }
+    }
+
+    public static <P extends Comparable<P>> Builder<P> builder() {
+        return new Builder<>();
+    }
+
+    /** All parties, ascending. */
+    public List<P> parties() {
+        return parties;
+    }
+
+    public boolean contains(P party) {
+        return Collections.binarySearch(parties, party) >= 0;
+    }
+
+    /** All edges, by payer and then by payee. */
+    public List<Edge<P>> edges() {
+        return edges;
+    }
+
+    public List<Edge<P>> edgesFrom(P payer) {
+        int from = index(payer);
+        return edges.subList(firstEdges[from], firstEdges[from + 1]);
+    }
+
+    /** What one party paid to another; 0 if nothing. */
+    public long amount(P payer, P payee) {
+        int from = index(payer);
+        int place = Arrays.binarySearch(payees[from], index(payee));
+        return place < 0 ? 0 : edges.get(firstEdges[from] + place).amount();
+    }
+
+    public long inflow(P party) {
+        return inflows[index(party)];
+    }
+
+    public long outflow(P party) {
+        return outflows[index(party)];
+    }
+
+    /** Inflow plus outflow. */
+    public long turnover(P party) {
+        return inflow(party) + outflow(party);
+    }
+
+    /** Inflow minus outflow: the growth of the party's cash reserve. The storage of all parties sums to 0. */
+    public long storage(P party) {
+        return inflow(party) - outflow(party);
+    }
+
+    /** The sum of all edges' amounts. */
+    public long volume() {
+        return volume;
+    }
+
+    /** The number of payments on all edges. */
+    public long payments() {
+        return edges.stream().mapToLong(Edge::payments).sum();
+    }
+
+    /** The number of payments whose payer was the payee. They are on no edge. */
+    public long selfPayments() {
+        return selfPayments;
+    }
+
+    /** Renames the parties. Parties that get the same name become one, such as the firms of one industry. */
+    public <Q extends Comparable<Q>> MoneyFlowGraph<Q> contract(Function<P, Q> name) {
+        Builder<Q> merged = builder();
+        merged.selfPayments = selfPayments;
+        parties.forEach(party -> merged.addParty(name.apply(party)));
+        edges.forEach(edge -> merged.add(name.apply(edge.payer), name.apply(edge.payee), edge.amount, edge.payments));
+        return merged.build();
+    }
+
+    int index(P party) {
+        int index = Collections.binarySearch(parties, party);
+        checkArgument(index >= 0, "expected a party of the graph, got %s", party);
+        return index;
+    }
+
+    /** Indexes of a party's payers and payees, each once. */
+    int[] neighbours(int party) {
+        return IntStream.concat(
+                        Arrays.stream(payees[party]),
+                        Arrays.stream(payers[party]).filter(payer -> Arrays.binarySearch(payees[party], payer) < 0))
+                .toArray();
+    }
+
+    /** Adds payments up. Its memory grows with the edges, not with the payments. For one thread. */
+    public static final class Builder<P extends Comparable<P>> {
+        private final TreeMap<P, TreeMap<P, Sum>> sums = new TreeMap<>();
+        private long volume;
+        private long payments;
+        private long selfPayments;
+
+        private Builder() {}
+
+        /** Adds a party, which needs no payments. */
+        public Builder<P> addParty(P party) {
+            sums.computeIfAbsent(party, absent -> new TreeMap<>());
+            return this;
+        }
+
+        /** Adds one payment. */
+        public Builder<P> add(P payer, P payee, long amount) {
+            return add(payer, payee, amount, 1);
+        }
+
+        /**
+         * Adds several payments by their sum and their count.
+         *
+         * @throws IllegalArgumentException if a number is below 1, or a total would exceed 2^63 - 1; nothing is added
+         */
+        public Builder<P> add(P payer, P payee, long amount, long count) {
+            checkArgument(amount >= 1, "expected an amount of at least 1, got %s", amount);
+            checkArgument(count >= 1, "expected at least 1 payment, got %s", count);
+            checkArgument(
+                    amount <= Long.MAX_VALUE - volume && count <= Long.MAX_VALUE - payments,
+                    "expected payments that sum to less than 2^63: use a shorter period or a larger unit");
+            payments += count;
+            TreeMap<P, Sum> row = sums.computeIfAbsent(payer, absent -> new TreeMap<>());
+            if (payer.compareTo(payee) == 0) {
+                selfPayments += count;
+                return this;
+            }
+            Sum sum = row.computeIfAbsent(payee, absent -> new Sum());
+            if (sum.payments == 0) {
+                addParty(payee);
+            }
+            sum.amount += amount;
+            sum.payments += count;
+            volume += amount;
+            return this;
+        }
+
+        public MoneyFlowGraph<P> build() {
+            return new MoneyFlowGraph<>(this);
+        }
+    }
+
+    private static final class Sum {
+        long amount;
+        long payments;
+    }
+}
