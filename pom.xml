@@ -65,6 +65,8 @@
         <jacoco.version>0.8.15</jacoco.version>
         <pitest.version>1.30.0</pitest.version>
         <pitest.junit5.version>1.2.3</pitest.junit5.version>
+        <!-- less inlining: the JIT compiler takes about half of the CPU time of a test run -->
+        <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC -XX:MaxInlineSize=20 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000</test.jvm.defaults>
         <test.jvm.options/>
     </properties>
 
@@ -431,7 +433,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.4</version>
                 <configuration>
-                    <argLine>-Xmx3g -XX:+UseSerialGC ${test.jvm.options}</argLine>
+                    <argLine>${test.jvm.defaults} ${test.jvm.options}</argLine>
                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
                     <trimStackTrace>false</trimStackTrace>
                     <includes>
@@ -567,7 +569,7 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-surefire-plugin</artifactId>
                         <configuration>
-                            <argLine>-Xmx3g -XX:+UseSerialGC @{coverage.agent} ${test.jvm.options}</argLine>
+                            <argLine>${test.jvm.defaults} @{coverage.agent} ${test.jvm.options}</argLine>
                         </configuration>
                     </plugin>
                 </plugins>

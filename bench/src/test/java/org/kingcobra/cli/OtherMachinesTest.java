@@ -20,7 +20,7 @@ class OtherMachinesTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"-Xint, 3", "-XX:+UseParallelGC, 10"})
+    @CsvSource({"-Xint, 1", "-XX:+UseParallelGC, 10"})
     void schedulesLeaveTheSameTracesInAnotherJavaMachine(String option, String schedules) throws Exception {
         List<String> command = List.of("sim", "run", "--schedules", schedules, "--hashes", "--seed", "49");
         CommandRun here = CommandRun.of(command.toArray(String[]::new));

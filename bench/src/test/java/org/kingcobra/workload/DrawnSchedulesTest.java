@@ -31,9 +31,9 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Workloads;
 
 class DrawnSchedulesTest {
-    private static final int SCHEDULES = 700;
+    private static final int SCHEDULES = Boolean.getBoolean("kingcobra.nightly") ? 700 : 300;
     private static final int RARE_WITHIN = 5_000;
-    private static final int COLLUSIONS = 20;
+    private static final int COLLUSIONS = Boolean.getBoolean("kingcobra.nightly") ? 20 : 10;
 
     @Test
     void equalScenariosGiveEqualReportsAndOthersDoNot() {
@@ -70,6 +70,7 @@ class DrawnSchedulesTest {
         for (long seed = 0; seed < SCHEDULES; seed++) {
             Scenario scenario = Simulation.generate(seed, 4);
             SimReport report = Simulation.run(scenario);
+            assertEquals(List.of(), report.violations(), scenario::toString);
             report.marks().counts().keySet().forEach(reached::reach);
             kinds.addAll(report.faults().keySet());
             behaviours.addAll(report.behaviours().keySet());

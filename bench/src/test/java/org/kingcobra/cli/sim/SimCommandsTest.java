@@ -134,10 +134,10 @@ class SimCommandsTest {
 
     @Test
     void aPlantedBugIsLookedForByName() {
-        CommandRun run = CommandRun.of("sim", "planted", "--bug", "unequal-votes-add-up", "--schedules", "2");
-        assertTrue(run.lines().get(0).matches("(FOUND|MISSED) unequal-votes-add-up \\d+ \\d+\\.\\d \\d+"), run::out);
-        assertTrue(run.lines().get(1).matches("found [01] of 1, median shrunk plan \\d+ faults"), run::out);
-        assertEquals(run.out().startsWith("FOUND") ? ExitCode.OK : ExitCode.FOUND_WRONG, run.status());
+        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--schedules", "1");
+        assertTrue(run.lines().get(0).matches("FOUND locks-by-f-plus-1 \\d+ \\d+\\.\\d \\d+"), run::out);
+        assertTrue(run.lines().get(1).matches("found 1 of 1, median shrunk plan \\d+ faults"), run::out);
+        assertEquals(ExitCode.OK, run.status());
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks docs/spec with TLC: that broken rules are found each time, that the rules hold at night, since it takes long. */
+/** Checks docs/spec with TLC. The long searches run nightly, since no change of the code affects them. */
 class SpecificationTest {
     private static final Path SPECIFICATION = Path.of("..", "docs", "spec");
     private static final String HOLDS = "Flaw = \"none\"";
@@ -30,6 +30,7 @@ class SpecificationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"accepts after its STOP", "starts from a quorum less one"})
+    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
     void aBrokenRuleBreaksAgreement(String flaw) throws Exception {
         Run run = check("Flaw = \"" + flaw + "\"");
         assertEquals(INVARIANT_VIOLATED, run.status(), run::output);
