@@ -1,0 +1,259 @@
+package org.kingcobra.cli.equilibrium;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
+import org.kingcobra.mac.economy.price.Equilibrium;
+import org.kingcobra.mac.economy.price.Equilibrium.Purchase;
+import org.kingcobra.mac.economy.price.FisherMarket;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "equilibrium",
+        description = "Solves linear Fisher markets: prices, allocation and a checked certificate.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        footer = {
+            "",
+            "A market, dense or with [buyer, good, utility] entries that count from 0:",
+            "  {\"money\": [1, 2], \"utilities_buyer_by_good\": [[1, 0], [3, 1]]}",
+            "  {\"money\": [1, 2], \"utilities_sparse\": [[0, 0, 1], [1, 0, 3], [1, 1, 1]]}",
+            "Optional fields: name, goods, supply. Several markets: {\"cases\": [...]}.",
+            "See docs/prices.md."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class EquilibriumCommand implements Callable<Integer> {
+    private static final int ROWS_SHOWN = 12;
+    private static final long DRAWN_UTILITIES_MAX = 4_000_000;
+
+    /** How the numbers of a random market are drawn. */
+    enum Distribution {
+        UNIFORM,
+        TIES,
+        CLOSE,
+        SCALED;
+
+        double draw(Random random) {
+            return switch (this) {
+                case UNIFORM -> 1 + random.nextInt(1_000_000);
+                case TIES -> 1 + random.nextInt(3);
+                case CLOSE -> 1 + 1e-9 * random.nextDouble();
+                case SCALED -> StrictMath.pow(10, 30 * random.nextDouble() - 15);
+            };
+        }
+    }
+
+    /** The options that draw a market. */
+    static final class RandomMarket {
+        @Option(
+                names = "--random",
+                required = true,
+                paramLabel = "N",
+                description = "draw a market of N buyers and N goods")
+        private int size;
+
+        @Option(
+                names = "--wants",
+                paramLabel = "K",
+                defaultValue = "10",
+                description = "goods that each buyer wants (default: 10)")
+        private int wants;
+
+        @Option(
+                names = "--numbers",
+                paramLabel = "KIND",
+                defaultValue = "uniform",
+                description =
+                        "uniform (1 to 1e6, the default), ties (1 to 3), close (within 1e-9), scaled (1e-15 to 1e15)")
+        private Distribution numbers;
+
+        @Option(
+                names = "--seed",
+                paramLabel = "S",
+                defaultValue = "1",
+                description = "equal seeds draw equal markets (default: 1)")
+        private long seed;
+
+        NamedMarket draw() throws UsageException {
+            int each = Math.min(size, wants);
+            if (each < 1 || (long) size * each > DRAWN_UTILITIES_MAX) {
+                throw new UsageException("expected positive --random and --wants with a product of at most "
+                        + DRAWN_UTILITIES_MAX + ", got " + size + " and " + wants);
+            }
+            Random random = new Random(seed);
+            FisherMarket.Builder market = FisherMarket.builder(size, size);
+            for (int buyer = 0; buyer < size; buyer++) {
+                market.budget(buyer, numbers.draw(random));
+                for (int good : IntStream.generate(() -> random.nextInt(size))
+                        .distinct()
+                        .limit(each)
+                        .toArray()) {
+                    market.utility(buyer, good, numbers.draw(random));
+                }
+            }
+            return new NamedMarket("random-" + numbers.name().toLowerCase(Locale.ROOT) + "-" + seed, market.build());
+        }
+    }
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--input", paramLabel = "FILE", description = "markets as JSON")
+    private @Nullable Path input;
+
+    @ArgGroup(exclusive = false)
+    private @Nullable RandomMarket random;
+
+    @Option(names = "--exact", description = "exact fractions; slower on large markets")
+    private boolean exact;
+
+    @Option(names = "--json", description = "one JSON object with all prices, utilities and purchases")
+    private boolean json;
+
+    @Override
+    public Integer call() throws UsageException, IOException {
+        List<NamedMarket> markets = markets();
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            try (JsonGenerator writer =
+                    new JsonFactory().createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
+                writer.writeStartObject();
+                writer.writeStringField("schema", "kingcobra.equilibrium");
+                writer.writeNumberField("version", 1);
+                writer.writeArrayFieldStart("cases");
+                for (NamedMarket market : markets) {
+                    write(writer, market.name(), solve(market));
+                }
+                writer.writeEndArray();
+                writer.writeEndObject();
+            }
+            out.print('\n');
+        } else {
+            out.print(markets.stream()
+                    .map(market -> text(market.name(), solve(market)))
+                    .collect(Collectors.joining("\n")));
+        }
+        out.flush();
+        return ExitCode.OK;
+    }
+
+    private List<NamedMarket> markets() throws UsageException {
+        if (random != null && input == null) {
+            return List.of(random.draw());
+        }
+        if (random != null || input == null) {
+            throw new UsageException("expected either --input FILE or --random N; try: kingcobra help equilibrium");
+        }
+        Set<String> ignored = new TreeSet<>();
+        List<NamedMarket> markets = MarketFile.read(input, ignored::add);
+        if (!ignored.isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println(SafeText.line("kingcobra: ignored fields: " + String.join(", ", ignored)));
+        }
+        return markets;
+    }
+
+    private Equilibrium<?> solve(NamedMarket named) {
+        return exact ? named.market().solveExactly() : named.market().solve();
+    }
+
+    private static void write(JsonGenerator writer, String name, Equilibrium<?> result) throws IOException {
+        writer.writeStartObject();
+        writer.writeStringField("name", name);
+        writer.writeFieldName("prices");
+        write(writer, result.prices());
+        writer.writeFieldName("utilities");
+        write(writer, result.utilities());
+        writer.writeNumberField("objective", result.objective());
+        writer.writeNumberField("residual", result.certificate().max());
+        writer.writeObjectFieldStart("certificate");
+        writer.writeNumberField("budget", result.certificate().budget());
+        writer.writeNumberField("clearing", result.certificate().clearing());
+        writer.writeNumberField("optimality", result.certificate().optimality());
+        writer.writeEndObject();
+        writer.writeArrayFieldStart("allocation_sparse");
+        for (Purchase<?> purchase : result.allocation()) {
+            write(writer, List.of(purchase.buyer(), purchase.good(), purchase.quantity()));
+        }
+        writer.writeEndArray();
+        writer.writeEndObject();
+    }
+
+    private static void write(JsonGenerator writer, List<?> numbers) throws IOException {
+        writer.writeStartArray();
+        for (Object number : numbers) {
+            writer.writeObject(number instanceof Number ? number : number.toString());
+        }
+        writer.writeEndArray();
+    }
+
+    private static String text(String name, Equilibrium<?> result) {
+        int buyers = result.utilities().size();
+        int goods = result.prices().size();
+        List<String> lines = new ArrayList<>();
+        lines.add(String.format(
+                Locale.ROOT,
+                "%s: %d buyers, %d goods, objective %.12g, certified with residual %.1e",
+                SafeText.line(name),
+                buyers,
+                goods,
+                result.objective(),
+                result.certificate().max()));
+        lines.add(row("good", "price", ""));
+        IntStream.range(0, Math.min(goods, ROWS_SHOWN))
+                .forEach(good -> lines.add(row(good, number(result.prices().get(good)), "")));
+        lines.add(row("buyer", "utility", "buys"));
+        IntStream.range(0, Math.min(buyers, ROWS_SHOWN))
+                .forEach(buyer -> lines.add(row(buyer, number(result.utilities().get(buyer)), bundle(result, buyer))));
+        if (Math.max(buyers, goods) > ROWS_SHOWN) {
+            lines.add("Each table shows at most " + ROWS_SHOWN + " rows; --json prints all.");
+        }
+        return String.join("\n", lines) + "\n";
+    }
+
+    private static String bundle(Equilibrium<?> result, int buyer) {
+        List<String> parts = result.allocation().stream()
+                .filter(one -> one.buyer() == buyer)
+                .map(one -> number(one.quantity()) + " of good " + one.good())
+                .toList();
+        return parts.isEmpty() ? "nothing" : String.join(", ", parts);
+    }
+
+    private static String row(Object index, String number, String rest) {
+        return String.format(Locale.ROOT, "%7s  %18s  %s", index, number, rest).stripTrailing();
+    }
+
+    private static String number(Object number) {
+        return number instanceof Double value ? String.format(Locale.ROOT, "%.10g", value) : number.toString();
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new EquilibriumCommand();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.equilibrium;
+
+import org.jspecify.annotations.NullMarked;

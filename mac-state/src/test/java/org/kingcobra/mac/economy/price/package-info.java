@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.mac.economy.price;
+
+import org.jspecify.annotations.NullMarked;
