@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.kingcobra.bench.cost.ArbiterCosts;
 import org.kingcobra.bench.cost.CostTable;
+import org.kingcobra.bench.cost.ExchangeCosts;
 import org.kingcobra.bench.cost.FusionCosts;
 import org.kingcobra.bench.cost.LedgerCosts;
 import org.kingcobra.bench.cost.MarketCosts;
@@ -44,6 +45,7 @@ final class CostsCommand implements Callable<Integer> {
                         LedgerCosts.COMMANDS,
                         FusionCosts.COMMANDS,
                         MarketCosts.COMMANDS,
+                        ExchangeCosts.COMMANDS,
                         ArbiterCosts.COMMANDS,
                         ArbiterCosts.OF_ONE_ARBITER),
                 only,

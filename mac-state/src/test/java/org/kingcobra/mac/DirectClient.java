@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /** A client of the harness's one replica, in the calling thread. */
-final class DirectClient implements Client {
+public final class DirectClient implements Client {
     private final ServiceHarness harness;
     private final Identity identity;
 
@@ -28,7 +28,7 @@ final class DirectClient implements Client {
     /** What the next command meets later: it is lost. */
     Optional<RuntimeException> loss = Optional.empty();
 
-    DirectClient(ServiceHarness harness, Identity identity) {
+    public DirectClient(ServiceHarness harness, Identity identity) {
         this.harness = harness;
         this.identity = identity;
     }

@@ -5,7 +5,6 @@ import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Rational;
 
@@ -18,7 +17,7 @@ abstract class Arithmetic<T> {
         }
 
         int compare(Input other) {
-            return value == other.value && !Objects.equals(decimal, other.decimal)
+            return value == other.value && (decimal != null || other.decimal != null)
                     ? exact().compareTo(other.exact())
                     : Double.compare(value, other.value);
         }

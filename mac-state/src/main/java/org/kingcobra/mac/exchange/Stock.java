@@ -1,0 +1,57 @@
+package org.kingcobra.mac.exchange;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.regex.Pattern;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.mac.economy.price.CapitalisationIndex.Constituent;
+import org.kingcobra.mac.exchange.wire.StockEntry;
+
+/**
+ * A listed stock. Its numbers are positive.
+ *
+ * @param symbol 1 to 16 capital letters or digits
+ * @param issuer gets all shares at the listing
+ * @param tick the denomination of the coins that pay for it
+ * @param price in ticks: that of the last trade, or else of the listing
+ */
+public record Stock(String symbol, ClientId issuer, long shares, long tick, long price) {
+    static final Codec<Stock> CODEC = Codec.message(StockEntry.parser(), Stock::toWire, Stock::of);
+    private static final Pattern SYMBOL = Pattern.compile("[A-Z0-9]{1,16}");
+
+    public Stock {
+        checkArgument(SYMBOL.matcher(symbol).matches(), "expected a symbol of 1 to 16 capital letters or digits");
+        checkArgument(
+                shares > 0 && tick > 0 && price > 0,
+                "expected positive shares, tick and price, got %s, %s and %s",
+                shares,
+                tick,
+                price);
+    }
+
+    /** This stock for an index, priced in the ledger's unit of value. */
+    public Constituent constituent() {
+        return new Constituent(Rational.of(shares), Rational.of(price).times(Rational.of(tick)));
+    }
+
+    Stock withPrice(long ticks) {
+        return new Stock(symbol, issuer, shares, tick, ticks);
+    }
+
+    static Stock of(StockEntry wire) {
+        return new Stock(
+                wire.getSymbol(), new ClientId(wire.getIssuer()), wire.getShares(), wire.getTick(), wire.getPrice());
+    }
+
+    StockEntry toWire() {
+        return StockEntry.newBuilder()
+                .setSymbol(symbol)
+                .setIssuer(issuer.key())
+                .setShares(shares)
+                .setTick(tick)
+                .setPrice(price)
+                .build();
+    }
+}

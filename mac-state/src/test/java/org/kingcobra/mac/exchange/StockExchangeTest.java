@@ -1,0 +1,261 @@
+package org.kingcobra.mac.exchange;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.exchange.LimitOrder.TimeInForce.GOOD_TILL_CANCELLED;
+import static org.kingcobra.mac.exchange.LimitOrder.TimeInForce.IMMEDIATE_OR_CANCEL;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Status;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.Leases;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.DirectClient;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.economy.price.CapitalisationIndex;
+import org.kingcobra.mac.exchange.LimitOrder.Side;
+import org.kingcobra.mac.exchange.OrderBook.Placement;
+import org.kingcobra.mac.exchange.wire.ExchangeCommand;
+import org.kingcobra.mac.exchange.wire.PlaceOrder;
+
+class StockExchangeTest {
+    private static final Identity ISSUER = ServiceHarness.identity("issuer");
+    private static final Identity ANN = ServiceHarness.identity("ann");
+    private static final Identity BOB = ServiceHarness.identity("bob");
+    private static final Stock STOCK = new Stock("KC", ISSUER.id(), 1_000, 5, 2);
+    private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.usual(ISSUER.id(), 1_000_000));
+    private static final long START_MICROS = 1_000_000;
+
+    private ServiceHarness replica = ServiceHarness.with(LEDGER, StockExchange.mount(ISSUER.id()));
+
+    private void open(int places, int placesPerOwner) {
+        replica = ServiceHarness.with(
+                LEDGER, StockExchange.mount(ISSUER.id(), new Leases.Terms(places, placesPerOwner, 1_000, 1_000)));
+        replica.advanceTo(START_MICROS);
+        done(as(ISSUER).list(STOCK));
+    }
+
+    private ExchangeClient as(Identity who) {
+        return new ExchangeClient(new DirectClient(replica, who));
+    }
+
+    private static <T> T done(CompletableFuture<Answer<T>> answer) {
+        return answer.join().orThrow();
+    }
+
+    private static <T> void refused(Status status, CompletableFuture<Answer<T>> answer) {
+        assertEquals(status, answer.join().status());
+    }
+
+    private List<CoinId> mint(Identity who, long denomination, int count) {
+        long first = done(new MacClient(new DirectClient(replica, ISSUER)).mint(denomination, count, who.id()))
+                .serial();
+        return LongStream.range(first, first + count).mapToObj(CoinId::new).toList();
+    }
+
+    private CompletableFuture<Answer<Placement>> buy(Identity who, int price, int quantity) {
+        return as(who).buy("KC", price, quantity, mint(who, 5, price * quantity), GOOD_TILL_CANCELLED);
+    }
+
+    private CompletableFuture<Answer<Placement>> sell(Identity who, int price, int quantity) {
+        return as(who).sell("KC", price, quantity, GOOD_TILL_CANCELLED);
+    }
+
+    private Ledger ledger() {
+        return replica.service(Ledger.class);
+    }
+
+    private void askOneShareOften(int times) {
+        ExchangeCommand ask = ExchangeCommand.newBuilder()
+                .setPlace(PlaceOrder.newBuilder().setSymbol("KC").setPrice(1).setQuantity(1))
+                .build();
+        replica.executeTogether(ISSUER, StockExchange.TAG, Collections.nCopies(times, ask.toByteString()))
+                .forEach(Reply::orThrow);
+    }
+
+    @AfterEach
+    void theLedgerBalancesAndNoServiceThrew() {
+        assertEquals(List.of(), ledger().audit());
+        assertEquals(List.of(), replica.failures());
+    }
+
+    @Test
+    void randomTradingFollowsThePlainBookAndConservesSharesAndMoneyAcrossARestore() {
+        open(99, 99);
+        Random random = new Random(1);
+        OrderBook model = new OrderBook();
+        List<Identity> traders = List.of(ISSUER, ANN, BOB);
+        Map<ClientId, Long> shares = new TreeMap<>(Map.of(ISSUER.id(), 1_000L));
+        Map<ClientId, Long> money = new TreeMap<>();
+        for (int step = 0; step < 80; step++) {
+            replica = step == 40 ? replica.restoredCopy() : replica;
+            Identity who = traders.get(random.nextInt(3));
+            int price = 1 + random.nextInt(4);
+            int quantity = 1 + random.nextInt(5);
+            Answer<Placement> answer =
+                    (random.nextBoolean() ? buy(who, price, quantity) : sell(who, price, quantity)).join();
+            if (answer.is(ExchangeStatus.TOO_FEW_SHARES)) {
+                continue;
+            }
+            LimitOrder order = answer.orThrow().order();
+            assertEquals(model.place(order, GOOD_TILL_CANCELLED), answer.orThrow());
+            money.merge(who.id(), order.buys() ? 5L * price * quantity : 0, Long::sum);
+            for (LimitOrder fill : answer.orThrow().fills()) {
+                for (LimitOrder party : List.of(order, fill)) {
+                    long bought = party.buys() ? fill.quantity() : -fill.quantity();
+                    shares.merge(party.owner(), bought, Long::sum);
+                    money.merge(party.owner(), -5 * bought * fill.price(), Long::sum);
+                }
+            }
+            assertEquals(
+                    Streams.stream(model.orders("KC", Side.BUY))
+                            .mapToLong(bid -> 5 * bid.price() * bid.quantity())
+                            .sum(),
+                    ledger().supply().escrowed());
+        }
+        assertEquals(ImmutableList.copyOf(model.orders("KC", Side.SELL)), done(as(ANN).orders("KC", Side.SELL, 0)));
+        IntStream.range(0, 5).forEach(advance -> replica.advanceTo(START_MICROS + 1_000 + advance));
+        for (Identity who : traders) {
+            assertEquals(shares.get(who.id()), done(as(who).shares("KC", who.id())));
+            assertEquals(money.get(who.id()), ledger().balance(who.id()));
+        }
+    }
+
+    @Test
+    void onlyValidListingsOfTheAuthorityCount() {
+        refused(ExchangeStatus.ONLY_THE_AUTHORITY_LISTS, as(ANN).list(STOCK));
+        refused(ExchangeStatus.STOCK_UNKNOWN, sell(ISSUER, 1, 1));
+        refused(ExchangeStatus.TICK_IS_NO_DENOMINATION, as(ISSUER).list(new Stock("X", ANN.id(), 1, 3, 1)));
+        done(as(ISSUER).list(STOCK));
+        refused(ExchangeStatus.STOCK_ALREADY_LISTED, as(ISSUER).list(STOCK));
+        refused(ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET, sell(ISSUER, 1, 1));
+        List<ByteString> listings = IntStream.range(1, StockExchange.STOCKS_MAX)
+                .mapToObj(i -> ExchangeCommand.newBuilder()
+                        .setList(new Stock("S" + i, ANN.id(), 1, 1, 1).toWire())
+                        .build()
+                        .toByteString())
+                .toList();
+        replica.executeTogether(ISSUER, StockExchange.TAG, listings).forEach(Reply::orThrow);
+        refused(ExchangeStatus.TOO_MANY_STOCKS, as(ISSUER).list(new Stock("X", ANN.id(), 1, 1, 1)));
+    }
+
+    @Test
+    void anUnbackedOrderChangesNothing() {
+        open(9, 9);
+        askOneShareOften(2);
+        CoinId coin = mint(ANN, 5, 1).get(0);
+        Digest before = replica.stateRoots().get(StockExchange.NAME);
+        refused(LedgerStatus.NOT_THE_OWNER, as(BOB).buy("KC", 1, 1, List.of(coin), GOOD_TILL_CANCELLED));
+        refused(LedgerStatus.NOT_THE_OWNER, as(ANN).buy("KC", 1, 2, List.of(coin, coin), IMMEDIATE_OR_CANCEL));
+        refused(
+                ExchangeStatus.COINS_DO_NOT_FIT_THE_ORDER,
+                as(BOB).buy("KC", 1, 1, mint(BOB, 1, 1), GOOD_TILL_CANCELLED));
+        refused(ExchangeStatus.TOO_FEW_SHARES, sell(ISSUER, 1, 999));
+        refused(HostStatus.MALFORMED_COMMAND, as(ISSUER).sell("KC", Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED));
+        refused(HostStatus.MALFORMED_COMMAND, sell(ISSUER, 1, -1));
+        refused(HostStatus.MALFORMED_COMMAND, as(ANN).orders("KC", Side.BUY, -1));
+        assertEquals(before, replica.stateRoots().get(StockExchange.NAME));
+        assertEquals(5, ledger().balance(ANN.id()));
+    }
+
+    @Test
+    void onlyItsOwnersCancellationFreesTheCoinsOfABid() {
+        open(9, 9);
+        long id = done(buy(ANN, 2, 3)).order().id();
+        ByteString release = LedgerCommands.release(new EscrowId(StockExchange.TAG, Codec.LONG.encode(id)));
+        assertTrue(replica.execute(ANN, Ledger.TAG, release).is(ExchangeStatus.ESCROW_BACKS_AN_ORDER));
+        refused(ExchangeStatus.ORDER_UNKNOWN, as(BOB).cancel(id));
+        assertEquals(0, ledger().balance(ANN.id()));
+        done(as(ANN).cancel(id));
+        assertEquals(30, ledger().balance(ANN.id()));
+    }
+
+    @Test
+    void aFullBookYieldsOnlyToMoreStake() {
+        open(2, 2);
+        done(buy(ANN, 1, 2));
+        done(buy(ANN, 1, 2));
+        refused(ExchangeStatus.TOO_MANY_OPEN_ORDERS, buy(ANN, 1, 1));
+        refused(ExchangeStatus.BOOK_IS_FULL, buy(BOB, 1, 1));
+        done(buy(BOB, 1, 9));
+        assertEquals(15, ledger().balance(ANN.id()));
+    }
+
+    @Test
+    void dustOrdersBoundASweepAndExpiredOnesNeverTrade() {
+        open(200, 200);
+        askOneShareOften(160);
+        Placement sweep = done(buy(ANN, 1, 150));
+        assertEquals(StockExchange.MATCHES_MAX, sweep.fills().size());
+        assertFalse(sweep.rests());
+        replica.advanceTo(START_MICROS + 1_000); // removes only half of the rest
+        assertEquals(List.of(), done(buy(ANN, 1, 1)).fills());
+    }
+
+    @Test
+    void theLargestBidsFitTheWorkBudget() {
+        open(9, 9);
+        done(buy(ANN, 4_095, 1));
+        done(buy(ANN, 2_048, 2));
+        assertEquals(0, done(sell(ISSUER, 1, 2)).remainder());
+    }
+
+    @Test
+    @Timeout(60)
+    void aTradeOnAGroupOfFourMovesTheIndex() throws InterruptedException, ExecutionException {
+        try (ReplicaGroup group = Replicas.embedded(4, LEDGER, StockExchange.mount(ISSUER.id()))) {
+            Client issuer = group.client(ISSUER);
+            ExchangeClient seller = new ExchangeClient(issuer);
+            CompletableFuture<Placement> traded = new CompletableFuture<>();
+            CompletableFuture<ExchangeClient.Cancellation> cancelled = new CompletableFuture<>();
+            seller.onTrades("KC", traded::complete);
+            seller.onCancellations(cancelled::complete);
+            done(seller.list(STOCK));
+            CoinId coin = done(new MacClient(issuer).mint(5, 1, ANN.id()));
+            LimitOrder ask = done(seller.sell("KC", 1, 10, GOOD_TILL_CANCELLED)).order();
+            assertEquals(
+                    done(new ExchangeClient(group.client(ANN)).buy("KC", 1, 1, List.of(coin), IMMEDIATE_OR_CANCEL)),
+                    traded.get());
+            done(seller.cancel(ask.id()));
+            assertEquals(new ExchangeClient.Cancellation(ask.withQuantity(9), "cancelled"), cancelled.get());
+            Stock now = done(seller.stock("KC"));
+            CapitalisationIndex index =
+                    CapitalisationIndex.startingAt(Rational.of(100), Map.of("KC", STOCK.constituent()));
+            assertEquals(
+                    Rational.of(50),
+                    index.withPrice("KC", now.price() * now.tick()).level());
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.mac.exchange;
+
+import org.jspecify.annotations.NullMarked;
