@@ -1,5 +1,6 @@
 package org.kingcobra.arbiter;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.Collection;
@@ -183,7 +184,16 @@ public final class ArbiterService implements Service {
         return open.map(action).orElseGet(() -> Reply.refused(ArbiterStatus.CASE_UNKNOWN));
     }
 
-    /** The arbiters, in order of key. */
+    /**
+ * Takes an accusation from a service mounted above, within one of its commands. It must have no complainant. That
+ * service must ensure that nobody can bring about its evidence against an honest party.
+ */
+public void accuse(Accusation accusation, Ordered cause, Context context) {
+checkArgument(accusation.complainant().isEmpty(), "expected an accusation without a complainant");
+intake.accuse(accusation, new Turn(cause, context));
+}
+
+/** The arbiters, in order of key. */
     public List<ClientId> roll() {
         return List.copyOf(state.roll());
     }
