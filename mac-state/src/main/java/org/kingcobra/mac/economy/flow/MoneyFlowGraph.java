@@ -1,5 +1,11 @@
 package org.kingcobra.mac.economy.flow;
 
+import static com.google.common.base.Preconditions.checkState;
+import java.util.stream.Stream;
+import org.jgrapht.Graph;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.function.IntPredicate;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
@@ -148,7 +154,31 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
         return index;
     }
 
-    /** Indexes of a party's payers and payees, each once. */
+    void checkDistinct(P source, P sink) {
+ checkArgument(index(source) != index(sink), "expected a sink that is not the source, got %s twice", sink); }
+
+void checkPartition(Stream<P> listed) {
+ checkState(listed.sorted().toList().equals(parties), "expected each party of the graph exactly once"); }
+
+/** Adds the parties' indexes and their edges to an empty graph. */
+<E> Graph<Integer, E> fill(Graph<Integer, E> empty) {
+ IntStream.range(0, payees.length).forEach(empty::addVertex);
+ empty.vertexSet().forEach(from -> Arrays.stream(payees[from]).forEach(to -> empty.addEdge(from, to)));
+ return empty; }
+
+List<P> named(IntStream indexes) { return indexes.mapToObj(parties::get).toList(); }
+
+/** Breadth-first search. Maps each party that a walk of allowed parties reaches to the party before it. */
+static Map<Integer, Integer> search(int[][] next, int start, IntPredicate isAllowed) {
+ Map<Integer, Integer> parents = new TreeMap<>();
+ ArrayDeque<Integer> queue = new ArrayDeque<>(List.of(start));
+ while (!queue.isEmpty()) {
+   int from = queue.remove();
+   for (int to : next[from]) { if (isAllowed.test(to) && parents.putIfAbsent(to, from) == null) { queue.add(to); } }
+ }
+ return parents; }
+
+/** Indexes of a party's payers and payees, each once. */
     int[] neighbours(int party) {
         return IntStream.concat(
                         Arrays.stream(payees[party]),
