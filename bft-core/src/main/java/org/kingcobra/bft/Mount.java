@@ -15,8 +15,9 @@ import org.kingcobra.bft.state.StateSpace;
  * @param tag what its commands carry, from {@link #FIRST_TAG}; unique in a group
  * @param name lower-case, unique in a group, part of the state root
  * @param factory makes the service with its collections in the given space
+ * @param configuration what a tool needs to make the service again; a group's folder records it. May be empty
  */
-public record Mount(int tag, String name, Function<StateSpace, Service> factory) {
+public record Mount(int tag, String name, Function<StateSpace, Service> factory, ByteString configuration) {
     /** Tags below are the host's own. */
     public static final int FIRST_TAG = 1;
 
@@ -26,6 +27,11 @@ public record Mount(int tag, String name, Function<StateSpace, Service> factory)
     public Mount {
         checkArgument(tag >= FIRST_TAG, "expected a tag of at least %s for %s, got %s", FIRST_TAG, name, tag);
         checkArgument(name.matches("[a-z][a-z0-9-]*"), "expected a lower-case name, got '%s'", name);
+    }
+
+    /** Without a recorded configuration. */
+    public Mount(int tag, String name, Function<StateSpace, Service> factory) {
+        this(tag, name, factory, ByteString.EMPTY);
     }
 
     /** A state machine as a group's only service. */

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.Framed.MalformedCommandException;
 import org.kingcobra.mac.Reaper.Retiring;
@@ -71,7 +72,13 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** Where every replica of a group mounts its ledger. */
     public static Mount mount(LedgerConfiguration configuration) {
-        return new Mount(TAG, NAME, space -> new Ledger(configuration, space));
+        return new Mount(
+                TAG, NAME, space -> new Ledger(configuration, space), LedgerConfiguration.CODEC.encode(configuration));
+    }
+
+    /** The ledger of a stored {@link Mount#configuration}. */
+    public static Mount mount(ByteString configuration) throws MalformedStateException {
+        return mount(LedgerConfiguration.CODEC.decode(configuration));
     }
 
     @Override
@@ -127,6 +134,12 @@ public final class Ledger implements Service, StakeRegistry {
                 Reply.done(ByteString.copyFromUtf8(Integer.toString(reaper.reap())));
             default -> queries.answer(framed, command);
         };
+    }
+
+    /** Answers the queries of a {@link HopReader}. */
+    @Override
+    public Reply read(ByteString query) {
+        return HopReader.answer(state, query);
     }
 
     private void read(ByteString body, Shape shape) throws InvalidProtocolBufferException {

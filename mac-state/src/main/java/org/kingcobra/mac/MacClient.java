@@ -267,6 +267,11 @@ public final class MacClient {
                 .thenApply(reply -> answer(reply, () -> decoded(TrailProof.decode(reply.result()))));
     }
 
+    /** Streams all hops that the ledger has now, by reads. Unlike the other methods, it blocks. */
+    public HopReader hops() {
+        return new HopReader(query -> client.read(Ledger.TAG, query));
+    }
+
     CompletableFuture<Reply> submit(ByteString command) {
         return client.submit(Ledger.TAG, command);
     }

@@ -64,6 +64,10 @@ public final class HopHistory {
         return HopLink.of(previous, position, kind);
     }
 
+    public Hop hop(long number) {
+        return Hop.of(proof(number));
+    }
+
     public int receiver(long number) {
         return (int) log.word(index(number), COIN);
     }

@@ -91,6 +91,13 @@ public final class ReplicaLog {
         return new Opened(new ReplicaLog(storage, settings, found), found.recovered());
     }
 
+    /** What a log holds. Unlike {@link #open}, this changes no file. */
+    public static Recovered inspect(Storage storage, ByteString owner) {
+        return new Recovery(storage, new LogSettings(owner, ~Frame.OPENING, LogSettings.SEGMENT_BYTES))
+                .read()
+                .recovered();
+    }
+
     /** How many writes there were; what a sync that begins now covers. */
     public long writes() {
         return writes;

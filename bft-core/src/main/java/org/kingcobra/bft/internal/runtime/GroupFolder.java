@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.ToIntFunction;
@@ -85,6 +86,11 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * the rules of another heap would lose acknowledged commands.
      */
     static HostRules rules(Path folder, EngineSettings settings) {
+        return rules(folder, Optional.of(settings));
+    }
+
+    /** Compares the first start's limits only if settings are given. */
+    static HostRules rules(Path folder, Optional<EngineSettings> settings) {
         Path file = folder.resolve(RULES);
         String expected = "expected the group's rules in " + file
                 + ": restore the file. Folders of earlier versions cannot be opened";
@@ -102,13 +108,13 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                     number.applyAsInt("rememberedBytesMax"),
                     number.applyAsInt("pageBytes"));
             EngineSettings first = new EngineSettings(
-                    settings.leaderTimeoutMillis(),
+                    settings.orElse(EngineSettings.DEFAULT).leaderTimeoutMillis(),
                     number.applyAsInt("batchEnvelopesMax"),
                     number.applyAsInt("envelopeBytesMax"));
             checkArgument(text.equals(rulesText(rules, first)), "its digest differs");
-            if (!first.equals(settings)) {
+            if (settings.isPresent() && !first.equals(settings.get())) {
                 throw new GroupStartException(
-                        "expected the limits of the group's first start, " + first + ", got " + settings);
+                        "expected the limits of the group's first start, " + first + ", got " + settings.get());
             }
             return rules;
         } catch (IOException | IllegalArgumentException e) {
@@ -204,6 +210,10 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
 
     private static String hex(ByteString bytes) {
         return HexFormat.of().formatHex(bytes.toByteArray()) + "\n";
+    }
+
+    static Genesis readGenesis(Path folder) throws IOException {
+        return decode(folder, ByteString.copyFrom(Files.readAllBytes(folder.resolve(GENESIS))));
     }
 
     private static Genesis decode(Path folder, ByteString content) {

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +60,13 @@ public final class GroupLauncher implements Replicas.Launcher {
         }
         try {
             group.agreeOnTime();
+            if (options.folder().isPresent()) {
+                StoredGroup.recordServices(options.folder().get().path(), List.of(mounts));
+            }
             return group;
+        } catch (IOException e) {
+            group.close();
+            throw new GroupStartException("expected to write to the group's folder: " + e, e);
         } catch (CompletionException e) {
             group.close();
             throw new GroupStartException("the group did not agree on a time: " + e.getCause(), e);

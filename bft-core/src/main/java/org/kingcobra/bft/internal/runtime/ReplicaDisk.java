@@ -31,7 +31,7 @@ final class ReplicaDisk {
     private volatile Optional<FileStorage> files = Optional.empty();
 
     ReplicaDisk(Optional<GroupOptions.Folder> group, Genesis genesis, int seat) {
-        this.owner = genesis.groupId().bytes().concat(ByteString.copyFrom(new byte[] {(byte) seat}));
+        this.owner = owner(genesis, seat);
         this.folder = group.map(GroupOptions.Folder::path).map(path -> GroupFolder.replica(path, seat));
         this.durability = group.map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
         FirstBoot.init(memory);
@@ -46,6 +46,11 @@ final class ReplicaDisk {
         LogSettings log = new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES);
         return Boot.from(open(), log, durability, parts, new Digest(Identities.nonce()))
                 .orElseThrow(() -> new GroupStartException("expected room for a replica in " + folder));
+    }
+
+    /** What marks a replica's files as its own. */
+    static ByteString owner(Genesis genesis, int seat) {
+        return genesis.groupId().bytes().concat(ByteString.copyFrom(new byte[] {(byte) seat}));
     }
 
     private Storage open() {

@@ -1,13 +1,15 @@
 package org.kingcobra.mac.economy.flow;
 
-import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+
 import java.util.Comparator;
-import java.util.Set;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
+
 /**
  * Colored money is tax that is due on stored money and never reached the tax hub. This is the design notes' estimate
  * from three totals, beside an exact audit of every taxpayer. Either is statistical evidence, never proof: the ledger
@@ -81,9 +83,11 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
      * @param exempt parties outside the taxed economy, such as the mint and sinks
      * @throws IllegalArgumentException if the graph lacks the hub, or the rate is not from 0 to 1
      */
-    public static <P extends Comparable<P>> ColoredMoney<P> audit(MoneyFlowGraph<P> graph, P hub, Rational taxRate, Set<P> exempt) {
+    public static <P extends Comparable<P>> ColoredMoney<P> audit(
+            MoneyFlowGraph<P> graph, P hub, Rational taxRate, Set<P> exempt) {
         checkArgument(graph.contains(hub), "expected a tax hub that is a party of the graph, got %s", hub);
-        Function<P, Sector> sector = party -> party.equals(hub) ? Sector.HUB : exempt.contains(party) ? Sector.EXEMPT : Sector.TAXED;
+        Function<P, Sector> sector =
+                party -> party.equals(hub) ? Sector.HUB : exempt.contains(party) ? Sector.EXEMPT : Sector.TAXED;
         List<Edge<Sector>> totals = graph.contract(sector).edges();
         Estimate estimate = new Estimate(
                 between(totals, Sector.EXEMPT, Sector.TAXED),
@@ -105,7 +109,10 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
     }
 
     private static Rational between(List<Edge<Sector>> totals, Sector payer, Sector payee) {
-        return Rational.of(totals.stream().filter(edge -> edge.payer() == payer && edge.payee() == payee).mapToLong(Edge::amount).sum());
+        return Rational.of(totals.stream()
+                .filter(edge -> edge.payer() == payer && edge.payee() == payee)
+                .mapToLong(Edge::amount)
+                .sum());
     }
 
     /** The exact colored money: the sum of all positive shortfalls. */
@@ -134,16 +141,26 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
      * @throws IllegalStateException if they do not
      */
     public void verify() {
-        checkState(difference().equals(overpaid().plus(lossOffset())), "expected overpayments and losses that explain a difference of %s", difference());
+        checkState(
+                difference().equals(overpaid().plus(lossOffset())),
+                "expected overpayments and losses that explain a difference of %s",
+                difference());
     }
 
     private Rational positiveSum(Function<Assessment<P>, Rational> term) {
-        return assessments.stream().map(term).filter(value -> value.signum() > 0).reduce(Rational.ZERO, Rational::plus);
+        return assessments.stream()
+                .map(term)
+                .filter(value -> value.signum() > 0)
+                .reduce(Rational.ZERO, Rational::plus);
     }
 
     private static Rational abs(Rational value) {
         return value.times(Rational.of(value.signum()));
     }
 
-    private enum Sector { TAXED, HUB, EXEMPT }
+    private enum Sector {
+        TAXED,
+        HUB,
+        EXEMPT
+    }
 }

@@ -1,18 +1,19 @@
 package org.kingcobra.mac.economy.flow;
 
-import com.google.common.collect.Lists;
 import static com.google.common.base.Preconditions.checkState;
-import java.util.stream.IntStream;
-import java.util.Map;
 import static java.util.Objects.requireNonNull;
-import java.util.Set;
+
+import com.google.common.collect.Lists;
 import java.util.List;
-import org.jgrapht.Graph;
-import org.jgrapht.graph.DefaultEdge;
-import org.jgrapht.graph.SimpleDirectedGraph;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jgrapht.Graph;
 import org.jgrapht.alg.connectivity.ConnectivityInspector;
 import org.jgrapht.alg.connectivity.KosarajuStrongConnectivityInspector;
+import org.jgrapht.graph.DefaultEdge;
+import org.jgrapht.graph.SimpleDirectedGraph;
 
 /**
  * The components of a money-flow graph. Within a strongly connected component, money gets from each party to each
@@ -31,7 +32,9 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
     /** Uses Kosaraju's algorithm (Sharir, A Strong-Connectivity Algorithm, 1981), which yields a topological order. */
     public static <P extends Comparable<P>> Components<P> of(MoneyFlowGraph<P> graph) {
         Graph<Integer, DefaultEdge> indexed = graph.fill(new SimpleDirectedGraph<>(DefaultEdge.class));
-        Function<List<Set<Integer>>, List<List<P>>> named = sets -> sets.stream().map(set -> graph.named(set.stream().mapToInt(index -> index).sorted())).toList();
+        Function<List<Set<Integer>>, List<List<P>>> named = sets -> sets.stream()
+                .map(set -> graph.named(set.stream().mapToInt(index -> index).sorted()))
+                .toList();
         Components<P> result = new Components<>(
                 named.apply(new KosarajuStrongConnectivityInspector<>(indexed).stronglyConnectedSets()),
                 named.apply(new ConnectivityInspector<>(indexed).connectedSets()));
@@ -48,12 +51,18 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
     /** A supply chain for each strong component of several parties: a shortest cycle through its least party. */
     public List<List<P>> cycles(MoneyFlowGraph<P> graph) {
         int[] labels = labels(graph, strong);
-        return strong.stream().filter(component -> component.size() > 1).map(component -> {
-            int start = graph.index(component.get(0));
-            Map<Integer, Integer> next = within(graph.payers, start, labels);
-            IntStream rest = IntStream.iterate(requireNonNull(next.get(start)), party -> party != start, party -> requireNonNull(next.get(party)));
-            return graph.named(IntStream.concat(IntStream.of(start), rest));
-        }).toList();
+        return strong.stream()
+                .filter(component -> component.size() > 1)
+                .map(component -> {
+                    int start = graph.index(component.get(0));
+                    Map<Integer, Integer> next = within(graph.payers, start, labels);
+                    IntStream rest = IntStream.iterate(
+                            requireNonNull(next.get(start)),
+                            party -> party != start,
+                            party -> requireNonNull(next.get(party)));
+                    return graph.named(IntStream.concat(IntStream.of(start), rest));
+                })
+                .toList();
     }
 
     private int[] labels(MoneyFlowGraph<P> graph, List<List<P>> components) {
@@ -77,7 +86,9 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
      * @throws IllegalStateException if these are not the components of the graph
      */
     public void verify(MoneyFlowGraph<P> graph) {
-        int[][] neighbours = IntStream.range(0, graph.parties().size()).mapToObj(graph::neighbours).toArray(int[][]::new);
+        int[][] neighbours = IntStream.range(0, graph.parties().size())
+                .mapToObj(graph::neighbours)
+                .toArray(int[][]::new);
         verify(graph, strong, graph.payees);
         verify(graph, Lists.reverse(strong), graph.payers);
         verify(graph, weak, neighbours);
@@ -92,7 +103,13 @@ public record Components<P extends Comparable<P>>(List<List<P>> strong, List<Lis
         }
         for (List<P> component : components) {
             checkState(!component.isEmpty(), "expected no empty component");
-            checkState(component.size() == 1 || within(next, graph.index(component.get(0)), labels).size() == component.size(), "expected a connected component around %s", component.get(0));
+            checkState(
+                    component.size() == 1
+                            || within(next, graph.index(component.get(0)), labels)
+                                            .size()
+                                    == component.size(),
+                    "expected a connected component around %s",
+                    component.get(0));
         }
     }
 }

@@ -1,22 +1,23 @@
 package org.kingcobra.mac.economy.flow;
 
-import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Preconditions.checkArgument;
-import java.util.stream.Stream;
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Iterator;
 import com.google.common.primitives.Ints;
-import java.util.TreeMap;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jgrapht.graph.DefaultEdge;
 import org.jgrapht.graph.SimpleGraph;
-import java.util.BitSet;
-import java.util.SortedMap;
-import com.google.common.collect.ImmutableSortedMap;
-import java.util.function.IntPredicate;
 import org.jgrapht.traverse.DegeneracyOrderingIterator;
 
 /**
@@ -51,7 +52,8 @@ public record Cores<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List
     }
 
     private static int degree(int[] neighbours, BitSet peeled) {
-        return (int) Arrays.stream(neighbours).filter(other -> !peeled.get(other)).count();
+        return (int)
+                Arrays.stream(neighbours).filter(other -> !peeled.get(other)).count();
     }
 
     /** The parties of the k-core, ascending. */
@@ -79,8 +81,17 @@ public record Cores<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List
             int index = graph.index(party);
             int number = byIndex[index];
             int[] neighbours = graph.neighbours(index);
-            checkState(number >= previous && degree(neighbours, peeled) <= number, "expected a higher core number of %s", party);
-            checkState(Arrays.stream(neighbours).filter(other -> byIndex[other] >= number).count() >= number, "expected a lower core number of %s", party);
+            checkState(
+                    number >= previous && degree(neighbours, peeled) <= number,
+                    "expected a higher core number of %s",
+                    party);
+            checkState(
+                    Arrays.stream(neighbours)
+                                    .filter(other -> byIndex[other] >= number)
+                                    .count()
+                            >= number,
+                    "expected a lower core number of %s",
+                    party);
             peeled.set(index);
             previous = number;
         }
@@ -92,9 +103,14 @@ public record Cores<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List
      *
      * @param peelingOrder the certificate: all other parties, each with too few payers or payees once the earlier ones are gone
      */
-    public record DirectedCore<P extends Comparable<P>>(int payersMin, int payeesMin, List<P> parties, List<P> peelingOrder) {
+    public record DirectedCore<P extends Comparable<P>>(
+            int payersMin, int payeesMin, List<P> parties, List<P> peelingOrder) {
         public DirectedCore {
-            checkArgument(payersMin >= 0 && payeesMin >= 0, "expected degrees of at least 0, got %s and %s", payersMin, payeesMin);
+            checkArgument(
+                    payersMin >= 0 && payeesMin >= 0,
+                    "expected degrees of at least 0, got %s and %s",
+                    payersMin,
+                    payeesMin);
             parties = List.copyOf(parties);
             peelingOrder = List.copyOf(peelingOrder);
         }
@@ -107,7 +123,8 @@ public record Cores<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List
         public void verify(MoneyFlowGraph<P> graph) {
             graph.checkPartition(Stream.concat(parties.stream(), peelingOrder.stream()));
             BitSet peeled = new BitSet();
-            IntPredicate stays = party -> degree(graph.payers[party], peeled) >= payersMin && degree(graph.payees[party], peeled) >= payeesMin;
+            IntPredicate stays = party -> degree(graph.payers[party], peeled) >= payersMin
+                    && degree(graph.payees[party], peeled) >= payeesMin;
             for (P party : peelingOrder) {
                 checkState(!stays.test(graph.index(party)), "expected a reason to peel %s", party);
                 peeled.set(graph.index(party));
@@ -117,7 +134,8 @@ public record Cores<P extends Comparable<P>>(SortedMap<P, Integer> numbers, List
     }
 
     /** The D-core with k = {@code payersMin} and l = {@code payeesMin}. */
-    public static <P extends Comparable<P>> DirectedCore<P> directed(MoneyFlowGraph<P> graph, int payersMin, int payeesMin) {
+    public static <P extends Comparable<P>> DirectedCore<P> directed(
+            MoneyFlowGraph<P> graph, int payersMin, int payeesMin) {
         int[] payers = Arrays.stream(graph.payers).mapToInt(row -> row.length).toArray();
         int[] payees = Arrays.stream(graph.payees).mapToInt(row -> row.length).toArray();
         BitSet core = new BitSet();

@@ -1,20 +1,21 @@
 package org.kingcobra.mac.economy.flow;
 
-import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Preconditions.checkArgument;
-import java.util.stream.Stream;
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.collect.Maps;
 import java.util.ArrayDeque;
-import java.util.stream.IntStream;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jgrapht.Graph;
-import org.jgrapht.graph.DefaultWeightedEdge;
-import org.jgrapht.graph.SimpleDirectedWeightedGraph;
-import java.util.BitSet;
 import org.jgrapht.alg.flow.DinicMFImpl;
 import org.jgrapht.alg.flow.EdmondsKarpMFImpl;
+import org.jgrapht.graph.DefaultWeightedEdge;
+import org.jgrapht.graph.SimpleDirectedWeightedGraph;
 
 /**
  * An exact maximum flow on numbered nodes. JGraphT computes in doubles, which hold integers only up to 2^53. So large
@@ -47,7 +48,8 @@ final class FlowNetwork {
 
     /** The heads of the arcs that carry flow out of a node. */
     List<Integer> successors(int from) {
-        return List.copyOf(Maps.filterValues(arcs.get(from), arc -> arc.flow > 0).keySet());
+        return List.copyOf(
+                Maps.filterValues(arcs.get(from), arc -> arc.flow > 0).keySet());
     }
 
     /** Returns the value of a maximum flow, which must not exceed the bound. */
@@ -60,7 +62,8 @@ final class FlowNetwork {
         BitSet side = reachable(source);
         checkState(!side.get(sink), "expected no augmenting path after a flow of %s", value);
         for (int node = 0; node < arcs.size(); node++) {
-            checkState(node == source || node == sink || netOutflow(node) == 0, "expected conservation at node %s", node);
+            checkState(
+                    node == source || node == sink || netOutflow(node) == 0, "expected conservation at node %s", node);
             arcs.get(node).values().forEach(arc -> checkState(arc.flow <= arc.capacity, "expected a feasible flow"));
         }
         return value;
@@ -73,12 +76,13 @@ final class FlowNetwork {
     private void augment(int source, int sink, int shift) {
         Graph<Integer, DefaultWeightedEdge> residual = new SimpleDirectedWeightedGraph<>(DefaultWeightedEdge.class);
         IntStream.range(0, arcs.size()).forEach(residual::addVertex);
-        residual.vertexSet().forEach(from -> arcs.get(from).forEach((to, arc) -> {
-            long room = Math.min(EXACT_MAX, (arc.capacity - arc.flow) >> shift);
-            if (room > 0) {
-                residual.setEdgeWeight(residual.addEdge(from, to), (double) room);
-            }
-        }));
+        residual.vertexSet()
+                .forEach(from -> arcs.get(from).forEach((to, arc) -> {
+                    long room = Math.min(EXACT_MAX, (arc.capacity - arc.flow) >> shift);
+                    if (room > 0) {
+                        residual.setEdgeWeight(residual.addEdge(from, to), (double) room);
+                    }
+                }));
         solve(residual, source, sink).forEach((edge, flow) -> {
             int from = residual.getEdgeSource(edge);
             int to = residual.getEdgeTarget(edge);

@@ -1,12 +1,14 @@
 package org.kingcobra.mac.economy.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import com.google.common.collect.Maps;
-import java.util.stream.IntStream;
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.Collection;
+
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
 /**
  * Money-flow graphs of consecutive windows of equal length. Time is any whole number, such as a hop number, a batch
  * or a day. Windows start at multiples of the length, and payments may come in any order. For one thread.
@@ -32,7 +34,10 @@ public final class FlowWindows<P extends Comparable<P>> {
     public void add(long time, P payer, P payee, long amount, long count) {
         checkArgument(time >= 0, "expected a time of at least 0, got %s", time);
         long start = time - time % length;
-        checkArgument(windows.size() < WINDOWS_MAX || windows.containsKey(start), "expected at most %s windows: use longer ones", WINDOWS_MAX);
+        checkArgument(
+                windows.size() < WINDOWS_MAX || windows.containsKey(start),
+                "expected at most %s windows: use longer ones",
+                WINDOWS_MAX);
         whole.add(payer, payee, amount, count);
         windows.computeIfAbsent(start, absent -> MoneyFlowGraph.builder()).add(payer, payee, amount, count);
     }
@@ -60,7 +65,8 @@ public final class FlowWindows<P extends Comparable<P>> {
         Collection<MoneyFlowGraph<P>> graphs = graphs().values();
         int nodes = all.parties().size();
         int[] latest = IntStream.range(0, nodes).toArray();
-        FlowNetwork network = new FlowNetwork(nodes + graphs.stream().mapToInt(graph -> graph.parties().size()).sum());
+        FlowNetwork network = new FlowNetwork(nodes
+                + graphs.stream().mapToInt(graph -> graph.parties().size()).sum());
         for (MoneyFlowGraph<P> graph : graphs) {
             for (P party : graph.parties()) {
                 if (!party.equals(source) && !party.equals(sink)) { // one node each keeps paths short
@@ -68,7 +74,9 @@ public final class FlowWindows<P extends Comparable<P>> {
                     latest[all.index(party)] = nodes++;
                 }
             }
-            graph.edges().forEach(edge -> network.add(latest[all.index(edge.payer())], latest[all.index(edge.payee())], edge.amount()));
+            graph.edges()
+                    .forEach(edge -> network.add(
+                            latest[all.index(edge.payer())], latest[all.index(edge.payee())], edge.amount()));
         }
         return network.maximize(all.index(source), all.index(sink), all.volume());
     }

@@ -1,10 +1,12 @@
 package org.kingcobra.mac.economy.flow;
 
-import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+
 import java.math.BigInteger;
 import java.util.Collection;
 import org.kingcobra.bft.model.Rational;
+
 /** The share of all money that the poorest parties hold (Lorenz, Methods of Measuring the Concentration of Wealth, 1905). */
 public final class LorenzCurve {
     /** Element i is the sum of the i smallest amounts. */
@@ -53,7 +55,8 @@ public final class LorenzCurve {
         BigInteger differences = BigInteger.ZERO;
         for (int i = 1; i <= parties(); i++) {
             gap = gap.subtract(BigInteger.valueOf(sums[i - 1])).subtract(BigInteger.valueOf(sums[i]));
-            differences = differences.add(BigInteger.valueOf(sums[i] - sums[i - 1]).multiply(BigInteger.valueOf(2L * i - parties() - 1)));
+            differences = differences.add(
+                    BigInteger.valueOf(sums[i] - sums[i - 1]).multiply(BigInteger.valueOf(2L * i - parties() - 1)));
         }
         checkState(gap.equals(differences), "expected two equal forms of the Gini coefficient");
         return total() == 0 ? Rational.ZERO : new Rational(gap, whole);

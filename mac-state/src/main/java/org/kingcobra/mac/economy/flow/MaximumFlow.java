@@ -1,13 +1,15 @@
 package org.kingcobra.mac.economy.flow;
 
 import static com.google.common.base.Preconditions.checkState;
-import java.util.Arrays;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.List;
-import java.util.SortedSet;
+
 import com.google.common.collect.ImmutableSortedSet;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
+
 /**
  * The most money that can have gone from one party to another, with each edge's amount as its capacity. The flow and
  * the cut certify each other, because they have the same value (Ford and Fulkerson, Maximal Flow Through a Network,
@@ -17,7 +19,8 @@ import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
  * @param sourceSide the smallest source side of any minimum cut
  * @param cut the edges that leave the source side
  */
-public record MaximumFlow<P extends Comparable<P>>(P source, P sink, long value, List<Long> flows, SortedSet<P> sourceSide, List<Edge<P>> cut) {
+public record MaximumFlow<P extends Comparable<P>>(
+        P source, P sink, long value, List<Long> flows, SortedSet<P> sourceSide, List<Edge<P>> cut) {
     public MaximumFlow {
         flows = List.copyOf(flows);
         sourceSide = ImmutableSortedSet.copyOf(sourceSide);
@@ -34,7 +37,9 @@ public record MaximumFlow<P extends Comparable<P>>(P source, P sink, long value,
         FlowNetwork network = new FlowNetwork(graph.parties().size());
         graph.edges().forEach(edge -> network.add(graph.index(edge.payer()), graph.index(edge.payee()), edge.amount()));
         long value = network.maximize(graph.index(source), graph.index(sink), graph.volume());
-        List<Long> flows = graph.edges().stream().map(edge -> network.flow(graph.index(edge.payer()), graph.index(edge.payee()))).toList();
+        List<Long> flows = graph.edges().stream()
+                .map(edge -> network.flow(graph.index(edge.payer()), graph.index(edge.payee())))
+                .toList();
         SortedSet<P> side = new TreeSet<>(graph.named(network.reachable(graph.index(source)).stream()));
         MaximumFlow<P> result = new MaximumFlow<>(source, sink, value, flows, side, leaving(graph, side));
         result.verify(graph);
@@ -42,7 +47,9 @@ public record MaximumFlow<P extends Comparable<P>>(P source, P sink, long value,
     }
 
     private static <P extends Comparable<P>> List<Edge<P>> leaving(MoneyFlowGraph<P> graph, Set<P> side) {
-        return graph.edges().stream().filter(edge -> side.contains(edge.payer()) && !side.contains(edge.payee())).toList();
+        return graph.edges().stream()
+                .filter(edge -> side.contains(edge.payer()) && !side.contains(edge.payee()))
+                .toList();
     }
 
     /**
@@ -63,7 +70,9 @@ public record MaximumFlow<P extends Comparable<P>>(P source, P sink, long value,
             excess[graph.index(edge.payee())] += flow;
         }
         checkState(Arrays.stream(excess).allMatch(left -> left == 0), "expected a conserved flow of %s", value);
-        checkState(sourceSide.contains(source) && !sourceSide.contains(sink) && cut.equals(leaving(graph, sourceSide)), "expected a cut between source and sink");
+        checkState(
+                sourceSide.contains(source) && !sourceSide.contains(sink) && cut.equals(leaving(graph, sourceSide)),
+                "expected a cut between source and sink");
         checkState(cut.stream().mapToLong(Edge::amount).sum() == value, "expected a cut of value %s", value);
     }
 }

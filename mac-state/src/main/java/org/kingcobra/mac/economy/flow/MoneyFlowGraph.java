@@ -1,21 +1,24 @@
 package org.kingcobra.mac.economy.flow;
 
-import static com.google.common.base.Preconditions.checkState;
-import java.util.stream.Stream;
-import org.jgrapht.Graph;
-import java.util.ArrayDeque;
-import java.util.Map;
-import java.util.function.IntPredicate;
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.ImmutableList;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jgrapht.Graph;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.CoinMove;
 
 /**
  * Who paid whom: an immutable directed graph with one edge for all payments from one party to another. Amounts are
@@ -78,6 +81,13 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
 
     public static <P extends Comparable<P>> Builder<P> builder() {
         return new Builder<>();
+    }
+
+    /** The graph of a ledger's hops, such as {@code MacClient.hops()}. The mint is the payer of new coins. */
+    public static MoneyFlowGraph<ClientId> of(Iterator<CoinMove> hops) {
+        Builder<ClientId> builder = builder();
+        hops.forEachRemaining(hop -> builder.add(hop.payer(), hop.payee(), hop.value()));
+        return builder.build();
     }
 
     /** All parties, ascending. */
@@ -155,30 +165,40 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
     }
 
     void checkDistinct(P source, P sink) {
- checkArgument(index(source) != index(sink), "expected a sink that is not the source, got %s twice", sink); }
+        checkArgument(index(source) != index(sink), "expected a sink that is not the source, got %s twice", sink);
+    }
 
-void checkPartition(Stream<P> listed) {
- checkState(listed.sorted().toList().equals(parties), "expected each party of the graph exactly once"); }
+    void checkPartition(Stream<P> listed) {
+        checkState(listed.sorted().toList().equals(parties), "expected each party of the graph exactly once");
+    }
 
-/** Adds the parties' indexes and their edges to an empty graph. */
-<E> Graph<Integer, E> fill(Graph<Integer, E> empty) {
- IntStream.range(0, payees.length).forEach(empty::addVertex);
- empty.vertexSet().forEach(from -> Arrays.stream(payees[from]).forEach(to -> empty.addEdge(from, to)));
- return empty; }
+    /** Adds the parties' indexes and their edges to an empty graph. */
+    <E> Graph<Integer, E> fill(Graph<Integer, E> empty) {
+        IntStream.range(0, payees.length).forEach(empty::addVertex);
+        empty.vertexSet().forEach(from -> Arrays.stream(payees[from]).forEach(to -> empty.addEdge(from, to)));
+        return empty;
+    }
 
-List<P> named(IntStream indexes) { return indexes.mapToObj(parties::get).toList(); }
+    List<P> named(IntStream indexes) {
+        return indexes.mapToObj(parties::get).toList();
+    }
 
-/** Breadth-first search. Maps each party that a walk of allowed parties reaches to the party before it. */
-static Map<Integer, Integer> search(int[][] next, int start, IntPredicate isAllowed) {
- Map<Integer, Integer> parents = new TreeMap<>();
- ArrayDeque<Integer> queue = new ArrayDeque<>(List.of(start));
- while (!queue.isEmpty()) {
-   int from = queue.remove();
-   for (int to : next[from]) { if (isAllowed.test(to) && parents.putIfAbsent(to, from) == null) { queue.add(to); } }
- }
- return parents; }
+    /** Breadth-first search. Maps each party that a walk of allowed parties reaches to the party before it. */
+    static Map<Integer, Integer> search(int[][] next, int start, IntPredicate isAllowed) {
+        Map<Integer, Integer> parents = new TreeMap<>();
+        ArrayDeque<Integer> queue = new ArrayDeque<>(List.of(start));
+        while (!queue.isEmpty()) {
+            int from = queue.remove();
+            for (int to : next[from]) {
+                if (isAllowed.test(to) && parents.putIfAbsent(to, from) == null) {
+                    queue.add(to);
+                }
+            }
+        }
+        return parents;
+    }
 
-/** Indexes of a party's payers and payees, each once. */
+    /** Indexes of a party's payers and payees, each once. */
     int[] neighbours(int party) {
         return IntStream.concat(
                         Arrays.stream(payees[party]),

@@ -1,21 +1,23 @@
 package org.kingcobra.mac.economy.flow;
 
-import com.google.common.math.LongMath;
-import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Preconditions.checkArgument;
-import com.google.common.collect.Maps;
-import java.util.stream.Collectors;
-import java.util.Map;
+import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
-import java.util.TreeMap;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import com.google.common.math.LongMath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
-import com.google.common.collect.ImmutableSortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
+
 /**
  * Redistribution that minimises the weighted wealth of the rich minus that of the poor, and harms neither.
  *
@@ -38,9 +40,15 @@ public final class PovertyProgramme<P extends Comparable<P>> {
      */
     public record Policy(long povertyLine, long richFloor, long budget, Rational reserveRatio, Rational epsilon) {
         public Policy {
-            checkArgument(povertyLine >= 0 && richFloor >= povertyLine, "expected a poverty line from 0 to the floor of the rich, got %s and %s", povertyLine, richFloor);
+            checkArgument(
+                    povertyLine >= 0 && richFloor >= povertyLine,
+                    "expected a poverty line from 0 to the floor of the rich, got %s and %s",
+                    povertyLine,
+                    richFloor);
             checkArgument(budget >= 0, "expected a budget of at least 0, got %s", budget);
-            checkArgument(reserveRatio.isProbability() && epsilon.isProbability(), "expected a reserve ratio and an epsilon from 0 to 1");
+            checkArgument(
+                    reserveRatio.isProbability() && epsilon.isProbability(),
+                    "expected a reserve ratio and an epsilon from 0 to 1");
         }
 
         /** Without a reserve or a participation constraint. */
@@ -58,7 +66,12 @@ public final class PovertyProgramme<P extends Comparable<P>> {
      * @param donorPrice the dual value of the rich side's total; with the next one it is the certificate
      * @param recipientPrice the dual value of the poor side's total
      */
-    public record Plan<P>(List<Edge<P>> transfers, SortedMap<P, Long> balances, SortedMap<P, Rational> fractionalBalances, long donorPrice, long recipientPrice) {
+    public record Plan<P>(
+            List<Edge<P>> transfers,
+            SortedMap<P, Long> balances,
+            SortedMap<P, Rational> fractionalBalances,
+            long donorPrice,
+            long recipientPrice) {
         public Plan {
             transfers = List.copyOf(transfers);
             balances = ImmutableSortedMap.copyOfSorted(balances);
@@ -98,17 +111,21 @@ public final class PovertyProgramme<P extends Comparable<P>> {
                 poor.add(new Account<>(party, weight, balance, policy.povertyLine - balance));
             } else if (balance > policy.richFloor) {
                 Rational free = policy.reserveRatio.complement().times(Rational.of(balance));
-                long limit = Math.min(balance - policy.richFloor, free.numerator().divide(free.denominator()).longValueExact());
+                long limit = Math.min(
+                        balance - policy.richFloor,
+                        free.numerator().divide(free.denominator()).longValueExact());
                 rich.add(new Account<>(party, weight, total - balance, limit));
             }
         });
-        boolean hasParticipation = Rational.of(rich.size()).compareTo(policy.epsilon.times(Rational.of(poor.size()))) >= 0;
+        boolean hasParticipation =
+                Rational.of(rich.size()).compareTo(policy.epsilon.times(Rational.of(poor.size()))) >= 0;
         budget = hasParticipation ? policy.budget : 0;
     }
 
     /** The weighted balances of those who were rich, minus those of the poor. */
     public Rational objective(Map<P, Long> after) {
-        Function<Account<P>, Rational> weighted = account -> Rational.of(account.weight).times(Rational.of(requireNonNull(after.get(account.party))));
+        Function<Account<P>, Rational> weighted =
+                account -> Rational.of(account.weight).times(Rational.of(requireNonNull(after.get(account.party))));
         return sum(rich, weighted).minus(sum(poor, weighted));
     }
 
@@ -126,7 +143,8 @@ public final class PovertyProgramme<P extends Comparable<P>> {
         long moved = Math.min(budget, Math.min(supply, demand));
         Allocation given = new Allocation(rich, moved);
         Allocation received = new Allocation(poor, moved);
-        SortedMap<P, Rational> fractional = new TreeMap<>(Maps.transformValues(balances, balance -> Rational.of(balance)));
+        SortedMap<P, Rational> fractional =
+                new TreeMap<>(Maps.transformValues(balances, balance -> Rational.of(balance)));
         given.fractional.forEach((party, amount) -> fractional.merge(party, amount, Rational::minus));
         received.fractional.forEach((party, amount) -> fractional.merge(party, amount, Rational::plus));
         List<Edge<P>> transfers = new ArrayList<>();
@@ -139,7 +157,10 @@ public final class PovertyProgramme<P extends Comparable<P>> {
             received.set(recipient.getKey(), recipient.getValue() - amount);
         }
         // if one side is exhausted, more budget is worth nothing, so the two prices cancel
-        Plan<P> plan = new Plan<>(transfers, after(transfers), fractional,
+        Plan<P> plan = new Plan<>(
+                transfers,
+                after(transfers),
+                fractional,
                 moved == supply ? -received.marginalWeight : given.marginalWeight,
                 moved == demand ? -given.marginalWeight : received.marginalWeight);
         verify(plan);
@@ -166,21 +187,34 @@ public final class PovertyProgramme<P extends Comparable<P>> {
         checkState(plan.moved() <= budget, "expected transfers within the budget");
         checkState(plan.balances.equals(after(plan.transfers)), "expected the balances after the transfers");
         Rational budgetPrice = Rational.of(plan.donorPrice).plus(Rational.of(plan.recipientPrice));
-        Rational bound = budgetPrice.times(Rational.of(budget)).plus(surplus(rich, plan.donorPrice)).plus(surplus(poor, plan.recipientPrice));
+        Rational bound = budgetPrice
+                .times(Rational.of(budget))
+                .plus(surplus(rich, plan.donorPrice))
+                .plus(surplus(poor, plan.recipientPrice));
         Rational gain = objective(balances).minus(objective(plan.balances));
-        checkState(budgetPrice.signum() >= 0 && gain.equals(bound), "expected a duality gap of 0, got %s against %s", gain, bound);
+        checkState(
+                budgetPrice.signum() >= 0 && gain.equals(bound),
+                "expected a duality gap of 0, got %s against %s",
+                gain,
+                bound);
     }
 
     private void checkLimits(Plan<P> plan, List<Account<P>> side, Function<Edge<P>, P> party) {
         Map<P, Long> room = new TreeMap<>();
         side.forEach(account -> room.put(account.party, account.limit));
         for (Edge<P> transfer : plan.transfers) {
-            checkState(transfer.amount() > 0 && room.merge(party.apply(transfer), -transfer.amount(), Long::sum) >= 0, "expected a transfer that harms nobody, got %s", transfer);
+            checkState(
+                    transfer.amount() > 0 && room.merge(party.apply(transfer), -transfer.amount(), Long::sum) >= 0,
+                    "expected a transfer that harms nobody, got %s",
+                    transfer);
         }
     }
 
     private Rational surplus(List<Account<P>> side, long price) {
-        return sum(side, account -> Rational.of(Math.max(0, Math.subtractExact(account.weight, price))).times(Rational.of(account.limit)));
+        return sum(
+                side,
+                account -> Rational.of(Math.max(0, Math.subtractExact(account.weight, price)))
+                        .times(Rational.of(account.limit)));
     }
 
     /** Spreads a total over one side: by descending weight, and within a weight by water-filling. */
@@ -192,7 +226,8 @@ public final class PovertyProgramme<P extends Comparable<P>> {
         long marginalWeight;
 
         Allocation(List<Account<P>> side, long total) {
-            TreeMap<Long, List<Account<P>>> byWeight = side.stream().collect(Collectors.groupingBy(Account::weight, TreeMap::new, Collectors.toList()));
+            TreeMap<Long, List<Account<P>>> byWeight =
+                    side.stream().collect(Collectors.groupingBy(Account::weight, TreeMap::new, Collectors.toList()));
             long left = total;
             for (List<Account<P>> equals : byWeight.descendingMap().values()) {
                 long room = totalAt(equals, Long.MAX_VALUE);
@@ -207,12 +242,15 @@ public final class PovertyProgramme<P extends Comparable<P>> {
 
         private void fill(List<Account<P>> accounts, long total) {
             long level = level(accounts, total);
-            Predicate<Account<P>> isRising = account -> account.rank <= level && account.amountAt(level) < account.limit;
+            Predicate<Account<P>> isRising =
+                    account -> account.rank <= level && account.amountAt(level) < account.limit;
             long odd = total - totalAt(accounts, level);
-            Rational fraction = Rational.of(odd, Math.max(1, accounts.stream().filter(isRising).count()));
+            Rational fraction = Rational.of(
+                    odd, Math.max(1, accounts.stream().filter(isRising).count()));
             for (Account<P> account : accounts) {
                 long amount = account.amountAt(level);
-                fractional.put(account.party, Rational.of(amount).plus(isRising.test(account) ? fraction : Rational.ZERO));
+                fractional.put(
+                        account.party, Rational.of(amount).plus(isRising.test(account) ? fraction : Rational.ZERO));
                 long extra = isRising.test(account) ? Math.min(1, odd) : 0;
                 odd -= extra;
                 set(account.party, amount + extra);

@@ -1,10 +1,11 @@
 package org.kingcobra.mac.economy.flow;
 
 import com.google.common.math.LongMath;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
  * Finds gaps in the trails of coins. A coin that leaves another party than the one who last got it has moved unseen:
  * that is hidden money. A removed last hop of a coin leaves no gap. Memory grows with the coins, not with the hops. For

@@ -1,14 +1,16 @@
 package org.kingcobra.mac.economy.flow;
 
 import static com.google.common.base.Preconditions.checkState;
-import java.util.Collections;
-import java.util.stream.IntStream;
-import java.util.Optional;
-import java.util.Map;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.List;
+
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
 /**
  * The fewest intermediaries without whom no money gets from a source to a sink: the crucial parties. Of several such
  * sets it is the one nearest to the source.
@@ -44,9 +46,13 @@ public record VertexCut<P extends Comparable<P>>(P source, P sink, List<P> parti
         int end = graph.index(sink);
         network.maximize(start, end, size);
         BitSet side = network.reachable(start);
-        List<P> parties = graph.named(IntStream.range(0, size).filter(party -> side.get(party) && !side.get(size + party)));
+        List<P> parties =
+                graph.named(IntStream.range(0, size).filter(party -> side.get(party) && !side.get(size + party)));
         List<List<P>> paths = network.successors(start).stream()
-                .map(first -> graph.named(IntStream.iterate(first, party -> party != end, party -> network.successors(size + party).get(0))))
+                .map(first -> graph.named(IntStream.iterate(
+                        first,
+                        party -> party != end,
+                        party -> network.successors(size + party).get(0))))
                 .toList();
         VertexCut<P> result = new VertexCut<>(source, sink, parties, paths);
         result.verify(graph);
@@ -72,7 +78,8 @@ public record VertexCut<P extends Comparable<P>>(P source, P sink, List<P> parti
         }
         BitSet removed = new BitSet();
         parties.forEach(party -> removed.set(graph.index(party)));
-        Map<Integer, Integer> reached = MoneyFlowGraph.search(graph.payees, graph.index(source), party -> !removed.get(party));
+        Map<Integer, Integer> reached =
+                MoneyFlowGraph.search(graph.payees, graph.index(source), party -> !removed.get(party));
         checkState(!reached.containsKey(graph.index(sink)), "expected no path without %s", parties);
     }
 }

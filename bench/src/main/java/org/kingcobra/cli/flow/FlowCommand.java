@@ -1,0 +1,267 @@
+package org.kingcobra.cli.flow;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.primitives.Doubles;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.mac.economy.flow.FlowWindows;
+import org.kingcobra.mac.economy.flow.GainCycles;
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+import org.kingcobra.mac.economy.flow.PovertyProgramme;
+import org.kingcobra.mac.economy.flow.TrailAudit;
+import org.kingcobra.mac.economy.price.PriceSeries;
+import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.picture.HtmlReport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "flow",
+        description = "Shows who paid whom: hubs, cuts, cycles, inequality and hidden money.",
+        footer = "%nTry: kingcobra flow --sample --html report.html",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class FlowCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private PaymentSource input;
+
+    @Option(
+            names = "--from",
+            paramLabel = "TIME",
+            description = "the first time to include: a hop number, or a table's time")
+    private String from = "0";
+
+    @Option(names = "--until", paramLabel = "TIME", description = "the first time to leave out")
+    private Optional<String> until = Optional.empty();
+
+    @Option(
+            names = "--window",
+            paramLabel = "LENGTH",
+            description = "also split the time into windows; dates count in seconds")
+    private Optional<Long> window = Optional.empty();
+
+    @Option(
+            names = "--max-flow",
+            arity = "2",
+            hideParamSyntax = true,
+            paramLabel = "SOURCE SINK",
+            description = "the maximum flow and the minimum cuts between two parties")
+    private List<String> ends = new ArrayList<>();
+
+    @Option(
+            names = "--d-core",
+            split = ",",
+            hideParamSyntax = true,
+            paramLabel = "K,L",
+            defaultValue = "2,2",
+            description = "the least payers and payees in the D-core (default: 2,2)")
+    private int[] degrees;
+
+    @Option(names = "--tax-hub", paramLabel = "PARTY", description = "audit colored money: the party that collects tax")
+    private Optional<String> hub = Optional.empty();
+
+    @Option(names = "--tax-rate", paramLabel = "R", description = "the tax on stored money, from 0 to 1")
+    private Optional<BigDecimal> rate = Optional.empty();
+
+    @Option(
+            names = "--exempt",
+            paramLabel = "PARTY",
+            description = "left out of tax, anomalies and redistribution, like a ledger's mint; repeatable")
+    private List<String> exemptNames = new ArrayList<>();
+
+    @Option(
+            names = "--redistribute",
+            split = ",",
+            hideParamSyntax = true,
+            paramLabel = "LINE,FLOOR,BUDGET",
+            description = "solve the poverty programme for a poverty line, a floor for the rich and a budget")
+    private long[] policy = {};
+
+    @Option(
+            names = "--exchanges",
+            paramLabel = "FILE",
+            description = "find gain cycles in a table with the columns from,to,given,received")
+    private Optional<Path> exchanges = Optional.empty();
+
+    @Option(names = "--prices", paramLabel = "FILE", description = "draw a table with the columns good,period,price")
+    private Optional<Path> prices = Optional.empty();
+
+    @Option(names = "--html", paramLabel = "FILE", description = "write the report with its pictures as one page")
+    private Optional<Path> html = Optional.empty();
+
+    @Option(names = "--svg", paramLabel = "FOLDER", description = "write each picture as an SVG file")
+    private Optional<Path> svg = Optional.empty();
+
+    @Option(names = "--json", description = "one JSON object with all rows")
+    private boolean json;
+
+    private final TrailAudit<String> trails = new TrailAudit<>();
+    private final Set<String> exempt = new TreeSet<>();
+
+    @Override
+    public Integer call() throws UsageException {
+        try {
+            checkOptions();
+            FlowReport report = analyse();
+            if (html.isPresent()) {
+                Files.writeString(html.get(), report.html());
+            }
+            if (svg.isPresent()) {
+                for (Map.Entry<String, String> picture : report.pictures().entrySet()) {
+                    Files.writeString(svg.get().resolve(picture.getKey() + ".svg"), picture.getValue());
+                }
+            }
+            spec.commandLine().getOut().print(json ? report.json() : report.text());
+            return input.warnings() == 0 && trails.gaps() == 0 ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+        } catch (IOException e) {
+            spec.commandLine().getErr().println(SafeText.line("kingcobra: cannot write the pictures: " + e));
+            return ExitCode.GROUP_FAILED;
+        }
+    }
+
+    private void checkOptions() throws UsageException, IOException {
+
+        checkArgument(hub.isPresent() == rate.isPresent(), "expected --tax-hub and --tax-rate together");
+        rate.ifPresent(given -> checkArgument(
+                given.scale() >= 0 && given.scale() <= 18 && Rational.of(given).isProbability(),
+                "expected a --tax-rate from 0 to 1 with at most 18 decimals, got %s",
+                given));
+        checkArgument(ends.size() <= 2, "expected --max-flow once");
+        checkArgument(degrees.length == 2, "expected --d-core K,L");
+        checkArgument(policy.length == 0 || policy.length == 3, "expected --redistribute LINE,FLOOR,BUDGET");
+        if (svg.isPresent()) {
+            Files.createDirectories(svg.get());
+        }
+        if (html.isPresent()) {
+            OutputFile.check(html.get());
+        }
+    }
+
+    private MoneyFlowGraph<String> read(Optional<FlowWindows<String>> windows) throws UsageException {
+        long first = PaymentSource.time(from);
+        long last = until.map(text -> Math.max(0, PaymentSource.time(text)) - 1).orElse(Long.MAX_VALUE);
+        checkArgument(first <= last, "expected --from before --until");
+        MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
+        input.read(row -> {
+            row.trace().ifPresent(trace -> {
+                trails.add(trace.coin(), trace.position(), row.payer(), row.payee(), row.amount());
+                if (trace.kind().equals(HopKind.MINTED.name())) {
+                    exempt.add(row.payer());
+                }
+            });
+            if (row.time() >= first && row.time() <= last) {
+                graph.add(row.payer(), row.payee(), row.amount(), row.payments());
+                windows.ifPresent(
+                        timed -> timed.add(row.time(), row.payer(), row.payee(), row.amount(), row.payments()));
+            }
+        });
+        return graph.build();
+    }
+
+    private FlowReport analyse() throws UsageException {
+        Optional<FlowWindows<String>> windows = window.map(FlowWindows<String>::new);
+        MoneyFlowGraph<String> graph = read(windows);
+        if (input.isSample && graph.contains(SampleEconomy.MINT) && graph.contains(SampleEconomy.TAX_OFFICE)) {
+            hub = hub.or(() -> Optional.of(SampleEconomy.TAX_OFFICE));
+            rate = rate.or(() -> Optional.of(BigDecimal.valueOf(SampleEconomy.TAX_PERCENT, 2)));
+            ends = ends.isEmpty() ? List.of(SampleEconomy.MINT, SampleEconomy.TAX_OFFICE) : ends;
+        }
+        Stream.concat(exemptNames.stream(), hub.stream()).forEach(name -> exempt.add(party(graph, name)));
+        FlowReport report = new FlowReport(graph, input.description(), input.warnings());
+        hub.ifPresent(name -> report.addColoredMoney(party(graph, name), rate.orElseThrow(), exempt));
+        if (!ends.isEmpty()) {
+            report.addMaximumFlow(party(graph, ends.get(0)), party(graph, ends.get(1)), windows);
+        }
+        if (policy.length > 0) {
+            report.addRedistribution(new PovertyProgramme.Policy(policy[0], policy[1], policy[2]), exempt);
+        }
+        report.addStructure(degrees[0], degrees[1]);
+        report.addAnomalies(exempt);
+        if (exchanges.isPresent()) {
+            List<GainCycles.Exchange<String>> all = new ArrayList<>();
+            TableFiles.read(
+                    exchanges.get(),
+                    row -> all.add(new GainCycles.Exchange<>(
+                            row.text("from"), row.text("to"), row.whole("given"), row.whole("received"))));
+            report.addGainCycles(all);
+        }
+        if (trails.coins() > 0) {
+            report.addTrails(trails);
+        }
+        if (prices.isPresent() || input.isSample) {
+            report.addPrices(prices.isPresent() ? readPrices(prices.get()) : input.prices());
+        }
+        windows.ifPresent(timed -> report.addWindows(timed.graphs()));
+        return report;
+    }
+
+    /** By its name, or by the start of its name if no other party shares that. */
+    private static String party(MoneyFlowGraph<String> graph, String name) {
+        List<String> matches = graph.contains(name)
+                ? List.of(name)
+                : graph.parties().stream()
+                        .filter(party -> party.startsWith(name))
+                        .toList();
+        checkArgument(
+                matches.size() == 1,
+                "expected one party named %s, found %s; choose from %s",
+                SafeText.of(name),
+                matches.size(),
+                HtmlReport.cell(matches.isEmpty() ? graph.parties() : matches));
+        return matches.get(0);
+    }
+
+    private static List<PriceSeries> readPrices(Path file) throws UsageException {
+        Map<String, TreeMap<Long, PriceSeries.Point>> goods = new LinkedHashMap<>();
+        TableFiles.read(file, row -> {
+            double price = Optional.ofNullable(Doubles.tryParse(row.text("price")))
+                    .orElseThrow(() -> new IllegalArgumentException("expected a number as price"));
+            PriceSeries.Point point = new PriceSeries.Point(PaymentSource.time(row.text("period")), price);
+            checkArgument(
+                    goods.computeIfAbsent(row.text("good"), absent -> new TreeMap<>())
+                                    .put(point.period(), point)
+                            == null,
+                    "expected one price for each good and period");
+        });
+        return goods.entrySet().stream()
+                .map(good -> new PriceSeries(
+                        good.getKey(), List.copyOf(good.getValue().values())))
+                .toList();
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new FlowCommand();
+        }
+    }
+}

@@ -1,0 +1,396 @@
+package org.kingcobra.cli.flow;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.base.CaseFormat;
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.mac.economy.flow.ColoredMoney;
+import org.kingcobra.mac.economy.flow.Components;
+import org.kingcobra.mac.economy.flow.Cores;
+import org.kingcobra.mac.economy.flow.FlowAnomaly;
+import org.kingcobra.mac.economy.flow.FlowWindows;
+import org.kingcobra.mac.economy.flow.GainCycles;
+import org.kingcobra.mac.economy.flow.LorenzCurve;
+import org.kingcobra.mac.economy.flow.MaximumFlow;
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
+import org.kingcobra.mac.economy.flow.PovertyProgramme;
+import org.kingcobra.mac.economy.flow.TrailAudit;
+import org.kingcobra.mac.economy.flow.VertexCut;
+import org.kingcobra.mac.economy.price.PriceSeries;
+import org.kingcobra.picture.Charts;
+import org.kingcobra.picture.FlowPicture;
+import org.kingcobra.picture.HtmlReport;
+import org.kingcobra.picture.HtmlReport.Section;
+
+/** The analyses of one graph. Text, JSON and HTML show the same sections. */
+final class FlowReport {
+    private static final int TEXT_ROWS_MAX = 5;
+
+    private final MoneyFlowGraph<String> graph;
+    private final List<Section> sections = new ArrayList<>();
+    private final Set<String> marked = new TreeSet<>();
+    private final Map<String, Long> holdings = new TreeMap<>();
+    private final Map<String, LorenzCurve> curves = new LinkedHashMap<>();
+    private final Map<String, String> charts = new LinkedHashMap<>();
+
+    FlowReport(MoneyFlowGraph<String> graph, String source, long warnings) {
+        this.graph = graph;
+        graph.parties().stream()
+                .filter(party -> graph.storage(party) >= 0)
+                .forEach(party -> holdings.put(party, graph.storage(party)));
+        LorenzCurve stored = LorenzCurve.of(holdings.values());
+        LorenzCurve received = LorenzCurve.of(Lists.transform(graph.parties(), graph::inflow));
+        curves.put("storage", stored);
+        curves.put("inflow", received);
+        add(
+                "Money flow",
+                source,
+                ImmutableMap.of(
+                        "parties",
+                        graph.parties().size(),
+                        "edges",
+                        graph.edges().size(),
+                        "payments",
+                        graph.payments(),
+                        "volume",
+                        graph.volume(),
+                        "Gini of storage",
+                        rounded(stored.gini()),
+                        "Gini of inflow",
+                        rounded(received.gini()),
+                        "self payments",
+                        graph.selfPayments(),
+                        "input warnings",
+                        warnings),
+                "",
+                Stream.empty());
+    }
+
+    private void add(String title, String note, Map<String, ?> figures, String columns, Stream<List<?>> rows) {
+        sections.add(new Section(title, note, figures, Splitter.on(", ").splitToList(columns), rows.toList()));
+    }
+
+    private static BigDecimal rounded(Rational value) {
+        return value.toDecimal(MathContext.DECIMAL128).setScale(4, RoundingMode.HALF_EVEN);
+    }
+
+    /** For amounts times a decimal rate, which have an end. */
+    private static BigDecimal exact(Rational value) {
+        return value.toDecimal(MathContext.UNLIMITED);
+    }
+
+    void addStructure(int payersMin, int payeesMin) {
+        Cores<String> cores = Cores.of(graph);
+        Components<String> components = Components.of(graph);
+        add(
+                "Parties",
+                "By turnover. Storage is inflow minus outflow.",
+                Map.of(),
+                "party, inflow, outflow, storage, core",
+                graph.parties().stream()
+                        .sorted(Comparator.comparingLong(party -> -graph.turnover(party)))
+                        .map(party -> List.of(
+                                party,
+                                graph.inflow(party),
+                                graph.outflow(party),
+                                graph.storage(party),
+                                requireNonNull(cores.numbers().get(party)))));
+        Map<String, List<String>> cycles = Maps.uniqueIndex(components.cycles(graph), cycle -> cycle.get(0));
+        add(
+                "Components",
+                "Within a strong component, money gets from each party to each other.",
+                ImmutableMap.of(
+                        "strong",
+                        components.strong().size(),
+                        "weak",
+                        components.weak().size()),
+                "size, parties, cycle",
+                components.strong().stream()
+                        .filter(members -> members.size() > 1)
+                        .sorted(Comparator.comparingInt(members -> -members.size()))
+                        .map(members -> List.of(members.size(), members, requireNonNull(cycles.get(members.get(0))))));
+        List<String> inner = cores.core(cores.degeneracy());
+        List<String> directed = Cores.directed(graph, payersMin, payeesMin).parties();
+        add(
+                "Cores",
+                "Each member has k partners in a k-core, and k payers and l payees in a (k,l) D-core.",
+                Map.of("degeneracy", cores.degeneracy()),
+                "core, size, parties",
+                Stream.of(
+                        List.of(cores.degeneracy() + "-core", inner.size(), inner),
+                        List.of("(" + payersMin + "," + payeesMin + ") D-core", directed.size(), directed)));
+    }
+
+    void addAnomalies(Set<String> exempt) {
+        List<String> peers = graph.parties().stream()
+                .filter(party -> !exempt.contains(party))
+                .toList();
+        List<FlowAnomaly<String>> found = Stream.of(FlowAnomaly.Measure.values())
+                .flatMap(measure -> FlowAnomaly.among(graph, peers, measure).stream())
+                .toList();
+        found.forEach(anomaly -> marked.add(anomaly.party()));
+        add(
+                "Anomalies",
+                "Parties that return or keep far more money than the others. Statistics, not proof.",
+                Map.of("found", found.size()),
+                "party, measure, percent, median percent, score",
+                found.stream()
+                        .map(anomaly -> List.of(
+                                anomaly.party(),
+                                anomaly.measure()
+                                        .name()
+                                        .toLowerCase(Locale.ROOT)
+                                        .replace('_', ' '),
+                                BigDecimal.valueOf(anomaly.sharePpm() / 1_000, 1),
+                                BigDecimal.valueOf(anomaly.medianPpm() / 1_000, 1),
+                                BigDecimal.valueOf(anomaly.scoreThousandths(), 3))));
+    }
+
+    void addTrails(TrailAudit<String> trails) {
+        add(
+                "Trails",
+                "A gap is a hop that does not follow from the coin's previous hop.",
+                ImmutableMap.of("coins", trails.coins(), "gaps", trails.gaps(), "hidden amount", trails.hiddenAmount()),
+                "coin, position, payer, amount",
+                trails.firstGaps().stream().map(gap -> List.of(gap.coin(), gap.position(), gap.payer(), gap.amount())));
+    }
+
+    void addMaximumFlow(String source, String sink, Optional<FlowWindows<String>> windows) {
+        MaximumFlow<String> flow = MaximumFlow.of(graph, source, sink);
+        Map<String, Object> figures =
+                new LinkedHashMap<>(ImmutableMap.of("source", source, "sink", sink, "value", flow.value()));
+        windows.ifPresent(timed -> figures.put("in time order", timed.maximumFlow(source, sink)));
+        VertexCut.of(graph, source, sink)
+                .ifPresentOrElse(
+                        cut -> figures.put("vertex cut", cut.parties()),
+                        () -> figures.put("paid directly", graph.amount(source, sink)));
+        add(
+                "Maximum flow",
+                "The most that can have gone from source to sink, and a minimum cut of that value.",
+                figures,
+                "payer, payee, amount",
+                edges(flow.cut()));
+    }
+
+    private static Stream<List<?>> edges(List<Edge<String>> edges) {
+        return edges.stream()
+                .sorted(Comparator.comparingLong(edge -> -edge.amount()))
+                .map(edge -> List.of(edge.payer(), edge.payee(), edge.amount()));
+    }
+
+    void addColoredMoney(String hub, BigDecimal rate, Set<String> exempt) {
+        ColoredMoney<String> audit = ColoredMoney.audit(graph, hub, Rational.of(rate), exempt);
+        audit.assessments().stream()
+                .filter(taxed -> taxed.shortfall().compareTo(Rational.ONE) >= 0)
+                .forEach(taxed -> marked.add(taxed.party()));
+        add(
+                "Colored money",
+                "Tax on stored money that never reached the hub. Statistics, not proof.",
+                ImmutableMap.of(
+                        "evaded",
+                        exact(audit.evaded()),
+                        "estimate",
+                        exact(audit.estimate().signed()),
+                        "difference",
+                        exact(audit.difference()),
+                        "overpaid",
+                        exact(audit.overpaid()),
+                        "loss offset",
+                        exact(audit.lossOffset()),
+                        "rate",
+                        rate),
+                "party, base, due, paid, shortfall",
+                audit.assessments().stream()
+                        .map(taxed -> List.of(
+                                taxed.party(),
+                                taxed.base(),
+                                rate.multiply(BigDecimal.valueOf(Math.max(0, taxed.base()))),
+                                taxed.paid(),
+                                exact(taxed.shortfall()).setScale(Math.max(0, rate.scale())))));
+    }
+
+    void addRedistribution(PovertyProgramme.Policy policy, Set<String> exempt) {
+        PovertyProgramme.Plan<String> plan = new PovertyProgramme<>(
+                        Maps.filterKeys(holdings, party -> !exempt.contains(party)), Map.of(), policy)
+                .solve();
+        Map<String, Long> balances = new TreeMap<>(holdings);
+        balances.putAll(plan.balances());
+        LorenzCurve after = LorenzCurve.of(balances.values());
+        curves.put("after redistribution", after);
+        add(
+                "Redistribution",
+                "An optimum of the poverty programme. It is a proposal: no coin was moved.",
+                ImmutableMap.of(
+                        "moved",
+                        plan.moved(),
+                        "Gini before",
+                        rounded(LorenzCurve.of(holdings.values()).gini()),
+                        "Gini after",
+                        rounded(after.gini())),
+                "payer, payee, amount",
+                edges(plan.transfers()));
+    }
+
+    void addGainCycles(List<GainCycles.Exchange<String>> exchanges) {
+        List<GainCycles.Cycle<String>> cycles = GainCycles.of(exchanges).cycles();
+        cycles.forEach(cycle -> marked.addAll(cycle.nodes()));
+        add(
+                "Gain cycles",
+                "Exchanges that return more than was put in. Statistics, not proof.",
+                Map.of("found", cycles.size()),
+                "cycle, gain, exact gain",
+                cycles.stream()
+                        .map(cycle -> List.of(
+                                cycle.nodes(),
+                                rounded(cycle.gain()),
+                                cycle.gain().toString())));
+    }
+
+    void addWindows(SortedMap<Long, MoneyFlowGraph<String>> windows) {
+        add(
+                "Windows",
+                "One graph for each window with payments.",
+                Map.of(),
+                "start, parties, edges, payments, volume",
+                windows.entrySet().stream()
+                        .map(window -> List.of(
+                                window.getKey(),
+                                window.getValue().parties().size(),
+                                window.getValue().edges().size(),
+                                window.getValue().payments(),
+                                window.getValue().volume())));
+        List<PriceSeries.Point> volumes = windows.entrySet().stream()
+                .map(window -> new PriceSeries.Point(
+                        window.getKey(), (double) window.getValue().volume()))
+                .toList();
+        charts.put("volume", Charts.series("Volume by window", "time", List.of(new PriceSeries("volume", volumes))));
+    }
+
+    void addPrices(List<PriceSeries> prices) {
+        charts.put("prices", Charts.series("Prices", "period", prices));
+    }
+
+    /** SVG documents by name. */
+    Map<String, String> pictures() {
+        return ImmutableMap.<String, String>builder()
+                .put("flow", FlowPicture.svg(graph, marked))
+                .put("lorenz", Charts.lorenz(curves))
+                .putAll(charts)
+                .buildOrThrow();
+    }
+
+    String html() {
+        return HtmlReport.html(sections, pictures().values());
+    }
+
+    String text() {
+        return sections.stream().map(FlowReport::text).collect(Collectors.joining("\n"));
+    }
+
+    private static String text(Section section) {
+        StringBuilder text = new StringBuilder(section.title() + ": " + SafeText.line(section.note()) + "\n");
+        section.figures()
+                .forEach((label, value) -> text.append("  ")
+                        .append(Strings.padEnd(label, 17, ' '))
+                        .append(shown(value))
+                        .append('\n'));
+        if (section.rows().isEmpty()) {
+            return text.toString();
+        }
+        List<List<String>> table = Stream.<List<?>>concat(
+                        Stream.of(section.columns()), section.rows().stream().limit(TEXT_ROWS_MAX))
+                .map(row -> row.stream().map(FlowReport::shown).toList())
+                .toList();
+        int[] widths = IntStream.range(0, section.columns().size())
+                .map(i -> table.stream()
+                        .mapToInt(row -> row.get(i).length())
+                        .max()
+                        .orElseThrow())
+                .toArray();
+        for (List<String> row : table) {
+            String line = IntStream.range(0, widths.length)
+                    .mapToObj(i -> section.isNumeric(i)
+                            ? Strings.padStart(row.get(i), widths[i], ' ')
+                            : Strings.padEnd(row.get(i), widths[i], ' '))
+                    .collect(Collectors.joining("  "));
+            text.append("    ").append(line.stripTrailing()).append('\n');
+        }
+        int more = section.rows().size() - TEXT_ROWS_MAX;
+        return text + (more > 0 ? "    and " + more + " more; --json lists all\n" : "");
+    }
+
+    private static String shown(Object value) {
+        return SafeText.line(HtmlReport.cell(value));
+    }
+
+    String json() throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+            json.setHighestNonEscapedChar('~' + 1).writeStartObject();
+            json.writeStringField("schema", "kingcobra.flow");
+            json.writeNumberField("version", 1);
+            for (Section section : sections) {
+                json.writeObjectFieldStart(key(section.title()));
+                writeFields(json, section.figures().keySet(), section.figures().values());
+                json.writeArrayFieldStart("rows");
+                for (List<?> row : section.rows()) {
+                    json.writeStartObject();
+                    writeFields(json, section.columns(), row);
+                    json.writeEndObject();
+                }
+                json.writeEndArray();
+                json.writeEndObject();
+            }
+            json.writeEndObject();
+        }
+        return text + "\n";
+    }
+
+    private static void writeFields(JsonGenerator json, Collection<String> labels, Collection<?> values)
+            throws IOException {
+        Iterator<String> label = labels.iterator();
+        for (Object value : values) {
+            json.writeFieldName(key(label.next()));
+            if (value instanceof List<?> names) {
+                json.writeArray(names.stream().map(Object::toString).toArray(String[]::new), 0, names.size());
+            } else {
+                json.writeObject(value);
+            }
+        }
+    }
+
+    private static String key(String label) {
+        return CaseFormat.LOWER_HYPHEN.to(
+                CaseFormat.LOWER_CAMEL, label.toLowerCase(Locale.ROOT).replace(' ', '-'));
+    }
+}
