@@ -43,6 +43,7 @@
         <commons-csv.version>1.14.1</commons-csv.version>
         <jgrapht.version>1.5.3</jgrapht.version>
         <ojalgo.version>57.1.0</ojalgo.version>
+        <parquet-floor.version>2.3</parquet-floor.version>
         <jackson.version>2.22.4</jackson.version>
         <slf4j.version>2.0.20</slf4j.version>
         <picocli.version>4.7.7</picocli.version>
@@ -165,6 +166,26 @@
                 <groupId>org.jgrapht</groupId>
                 <artifactId>jgrapht-core</artifactId>
                 <version>${jgrapht.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>blue.strategic.parquet</groupId>
+                <artifactId>parquet-floor</artifactId>
+                <version>${parquet-floor.version}</version>
+                <!-- only Snappy is used -->
+                <exclusions>
+                    <exclusion>
+                        <groupId>com.github.luben</groupId>
+                        <artifactId>zstd-jni</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>io.airlift</groupId>
+                        <artifactId>aircompressor</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>javax.annotation</groupId>
+                        <artifactId>javax.annotation-api</artifactId>
+                    </exclusion>
+                </exclusions>
             </dependency>
             <dependency>
                 <groupId>org.ojalgo</groupId>
@@ -572,6 +593,13 @@
                     </plugin>
                 </plugins>
             </build>
+        </profile>
+        <profile>
+            <!-- a million transfers, recounted by Apache Spark: docs/flow.md -->
+            <id>spark</id>
+            <modules>
+                <module>bench/spark</module>
+            </modules>
         </profile>
     </profiles>
 </project>

@@ -49,6 +49,10 @@
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-core</artifactId>
         </dependency>
+        <dependency>
+            <groupId>blue.strategic.parquet</groupId>
+            <artifactId>parquet-floor</artifactId>
+        </dependency>
         <!-- optional for who embeds bft-core; the command line brings it -->
         <dependency>
             <groupId>software.amazon.cryptools</groupId>
@@ -187,6 +191,32 @@
                                 </configuration>
                             </execution>
                         </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <id>spark</id>
+            <dependencies>
+                <!-- so that the job is built first; Spark stays off this module's class path -->
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>flow-spark</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <systemPropertyVariables>
+                                <kingcobra.spark>${project.basedir}/spark/target</kingcobra.spark>
+                            </systemPropertyVariables>
+                        </configuration>
                     </plugin>
                 </plugins>
             </build>

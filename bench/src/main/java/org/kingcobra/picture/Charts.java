@@ -74,8 +74,8 @@ public final class Charts {
             String color = Svg.color(index);
             double row = TOP + 15 + 18 * index++;
             svg.add(
-                    "<g class='item'><polyline class='mark' points='%s,%s%s' fill='%s' fill-opacity='.07' stroke='%s' stroke-width='2.5' stroke-linejoin='round'/>",
-                    LEFT, BOTTOM, points, color, color);
+                    "<g class='item'><polyline class='mark' points='%s,%s%s' fill='%s' fill-opacity='.1' stroke='%s' stroke-width='2.5' stroke-linejoin='round'/>",
+                    LEFT, BOTTOM, points, index == 1 ? color : "none", color);
             svg.add("<rect x='%s' y='%s' width='16' height='4' rx='2' fill='%s'/>", LEFT + 8, row - 6, color);
             svg.label(
                     LEFT + 32,

@@ -25,9 +25,9 @@ import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 public final class FlowPicture {
     private static final int ARROW_NODES_MAX = 10;
     private static final int NODES_MAX = 40;
-    private static final int LARGEST = 20;
+    private static final int LARGEST = 16;
     private static final int MARKED_MAX = 8;
-    private static final int GROUPS_MAX = 10;
+    private static final int GROUPS_MAX = 6;
     private static final int WIDTH = 1120;
     private static final int TOP = 76;
     private static final double RING = 14;
@@ -98,7 +98,7 @@ public final class FlowPicture {
         }
     }
 
-    /** The picture as an SVG document, with the marked parties in red. Its size is bounded for any graph. */
+    /** The picture as an SVG document, with the names of marked parties in red. Its size is bounded for any graph. */
     public static String svg(MoneyFlowGraph<String> graph, Set<String> marked) {
         return new FlowPicture(graph, marked).svg.end();
     }
@@ -120,8 +120,7 @@ public final class FlowPicture {
             String color = Svg.color(order.indexOf(party));
             boolean isMarked = marked.contains(party);
             places.put(party, nodes.size());
-            nodes.add(new Node(
-                    (isMarked ? "▲ " : "") + Svg.shorten(party, 22), party, isMarked ? "#c62828" : color, isMarked));
+            nodes.add(new Node((isMarked ? "▲ " : "") + Svg.shorten(party, 22), party, color, isMarked));
             addGroup(followers.getOrDefault(party, List.of()), " near " + Svg.shorten(party, 14), color + "88", places);
         }
         addGroup(bySize.stream().filter(party -> !places.containsKey(party)).toList(), " others", "#aab3bf", places);
@@ -207,7 +206,7 @@ public final class FlowPicture {
         }
         middles.entrySet().stream()
                 .sorted(Comparator.comparingLong(entry -> -entry.getKey().amount()))
-                .limit(LARGEST)
+                .limit(2L * ARROW_NODES_MAX)
                 .forEach(entry -> svg.label(
                         entry.getValue().x,
                         entry.getValue().y + 4,
@@ -237,7 +236,7 @@ public final class FlowPicture {
                 base.beside(tip, 4 + width * 0.7),
                 base.beside(tip, -4 - width * 0.7));
         return new Point(
-                0.36 * start.x + 0.48 * control.x + 0.16 * base.x, 0.36 * start.y + 0.48 * control.y + 0.16 * base.y);
+                0.18 * start.x + 0.49 * control.x + 0.33 * base.x, 0.18 * start.y + 0.49 * control.y + 0.33 * base.y);
     }
 
     private void drawChords() {
@@ -286,7 +285,8 @@ public final class FlowPicture {
         double inner = radius - 2;
         double base = inner - Math.min(24, 8 + 80 * span);
         svg.add(
-                "<path class='mark' opacity='.55' d='M%s%sQ%s %s %s %s%sZ'><title>%s</title></path>",
+                "<path class='mark' opacity='%s' d='M%s%sQ%s %s %s %s%sZ'><title>%s</title></path>",
+                span < 0.006 ? ".22" : ".6",
                 arc(from, span, inner),
                 curve(from + span, to, base),
                 at(to + span / 4, (base + inner) / 2 / StrictMath.cos(span / 4)),
@@ -327,7 +327,7 @@ public final class FlowPicture {
                 new Point(x - side * 4, y),
                 nodes.get(node).color);
         svg.add(
-                "<text x='%s' y='%s' text-anchor='%s'><tspan class='%s'>%s</tspan> <tspan class='dim' font-size='11'>%s</tspan></text>",
+                "<text x='%s' y='%s' text-anchor='%s'><tspan class='%s'>%s</tspan> <tspan class='dim' font-size='11'>· %s</tspan></text>",
                 x,
                 y + 4,
                 side > 0 ? "start" : "end",

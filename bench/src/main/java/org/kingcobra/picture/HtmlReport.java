@@ -26,11 +26,11 @@ public final class HtmlReport {
             svg{display:block;width:100%}section{padding:20px 24px}
             dl{display:flex;flex-wrap:wrap;gap:10px 28px;margin:16px 0 0}dt{color:#64707f;font-size:12px}
             dd{margin:0;font-size:18px;font-weight:600;overflow-wrap:anywhere}
-            .rows{max-height:290px;overflow:auto;margin-top:12px}
+            .rows{max-height:300px;overflow:auto;margin-top:12px}
             table{width:100%;border-collapse:collapse;font-size:13px;font-variant-numeric:tabular-nums}
             th{position:sticky;top:0;background:#fff;color:#64707f;font-weight:500}
             th,td{padding:6px 8px;text-align:left;border-bottom:1px solid #e5e9ee}tr:hover td{background:#f6f8fb}
-            .number{text-align:right}@media print{.rows{max-height:none}}
+            td:first-child{white-space:nowrap}.number{text-align:right}@media print{.rows{max-height:none}}
             """;
 
     /** Figures by label, and a table. A value is a number, a string or a list of strings. */

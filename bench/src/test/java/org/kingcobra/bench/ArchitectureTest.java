@@ -28,7 +28,11 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule demoWorkloadsAndPlantedBugsArePure = noClasses()
             .that()
-            .resideInAnyPackage("org.kingcobra.demo..", "org.kingcobra.workload..", "org.kingcobra.planted..")
+            .resideInAnyPackage(
+                    "org.kingcobra.demo..",
+                    "org.kingcobra.workload..",
+                    "org.kingcobra.planted..",
+                    "org.kingcobra.picture..")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
@@ -63,6 +67,26 @@ class ArchitectureTest {
         packages.values().removeIf(found -> found.size() == 1);
         assertEquals(Map.of(), packages);
     }
+
+    /** In all modules: these can return a wrong optimum. ExpressionsBasedModel reaches the integer solver by such variables. */
+    @ArchTest
+    static final ArchRule nobodyUsesCommonsMathOrTheIntegerSolver = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.apache.commons.math*..", "org.hipparchus..", "org.ojalgo.optimisation.integer..")
+            .orShould()
+            .accessTargetWhere(describe(
+                    "makes an integer variable",
+                    access -> access.getTargetOwner().getName().startsWith("org.ojalgo.optimisation")
+                            && access.getName().matches("integer|binary|setInteger")));
+
+    @ArchTest
+    static final ArchRule onlyTheFlowCommandsKnowParquet = noClasses()
+            .that()
+            .resideOutsideOfPackage("org.kingcobra.cli.flow")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("..parquet..", "org.apache.hadoop..");
 
     /** Decision 0008. */
     @ArchTest

@@ -12,12 +12,14 @@ import java.util.stream.IntStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.HopReader;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
@@ -126,6 +128,14 @@ public final class LedgerCosts {
                 return commands(8_000, i -> i % 2 == 0 ? refused : question);
             })
             .add("supply", replica -> often(EVE, Ledger.TAG, LedgerCommands.supply()))
+            .add("hops, as an ordered read", replica -> {
+                million(replica);
+                crowd(replica, 100_000);
+                return often(
+                        BOB,
+                        HostCommands.TAG,
+                        HostCommands.read(Ledger.TAG, HopReader.query(COINS, HopReader.PAGE_HOPS_MAX)));
+            })
             .add("trail", replica -> {
                 million(replica);
                 moveOn(replica, 200);

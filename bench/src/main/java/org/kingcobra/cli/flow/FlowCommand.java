@@ -79,8 +79,8 @@ final class FlowCommand implements Callable<Integer> {
             split = ",",
             hideParamSyntax = true,
             paramLabel = "K,L",
-            defaultValue = "2,2",
-            description = "the least payers and payees in the D-core (default: 2,2)")
+            defaultValue = "1,1",
+            description = "the least payers and payees in the D-core (default: 1,1)")
     private int[] degrees;
 
     @Option(names = "--tax-hub", paramLabel = "PARTY", description = "audit colored money: the party that collects tax")

@@ -8,7 +8,7 @@ import org.kingcobra.mac.CoinMove;
 /**
  * One row of any input: a hop, a payment, or the sum of several payments.
  *
- * @param time a hop number, a file's own time, or a row number
+ * @param time a hop number, a file's own time, or a row number from 0
  */
 record PaymentRow(long time, String payer, String payee, long amount, long payments, Optional<Trace> trace) {
     /** What only a ledger knows. */

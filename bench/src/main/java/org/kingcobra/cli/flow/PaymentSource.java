@@ -176,12 +176,7 @@ final class PaymentSource {
             text.refused().forEach(refusal -> warn(path + ":" + refusal.line() + ": " + refusal.reason()));
             text.entries()
                     .forEach(entry -> consumer.accept(new PaymentRow(
-                            rows + 1,
-                            entry.buyer(),
-                            entry.seller(),
-                            entry.coin().denomination(),
-                            1,
-                            Optional.empty())));
+                            rows, entry.buyer(), entry.seller(), entry.coin().denomination(), 1, Optional.empty())));
         } else {
             readTable(path, consumer);
         }
@@ -268,7 +263,7 @@ final class PaymentSource {
     }
 
     private PaymentRow parse(Row row, List<String> chosen) {
-        long time = chosen.size() > 3 ? time(row.text(chosen.get(3))) : rows + 1;
+        long time = chosen.size() > 3 ? time(row.text(chosen.get(3))) : rows;
         long payments = row.has("payments") ? row.whole("payments") : 1;
         checkArgument(time >= 0 && payments >= 1, "expected a time of at least 0, and at least 1 payment");
         Optional<PaymentRow.Trace> trace = row.has("coin") && row.has("position")

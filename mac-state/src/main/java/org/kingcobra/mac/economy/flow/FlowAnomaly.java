@@ -7,24 +7,27 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /**
  * A party whose flow is unlike that of its peers. This is statistical evidence, never proof: an honest bank returns
  * deposits, and an honest saver keeps money.
  *
  * <p>The score is the modified z-score, 0.6745 x (share - median) / deviation (Iglewicz and Hoaglin, How to Detect and
- * Handle Outliers, 1993). A minority of the peers cannot move the median outside the range of the others. All
+ * Handle Outliers, 1993). A ring of more than a quarter of the peers can mask itself. All
  * arithmetic is in integers, so replicas may use the result.
  *
  * @param sharePpm the party's measure, in parts per million
  * @param medianPpm the upper median of the peers' shares
- * @param deviationPpm their median absolute deviation, and at least {@link #DEVIATION_PPM_MIN}
+ * @param deviationPpm the largest of their median absolute deviation, the distance from the median to the upper
+ *     quartile, and {@link #DEVIATION_PPM_MIN}
  * @param peers how many parties were compared, including this one
  */
 public record FlowAnomaly<P>(P party, Measure measure, long sharePpm, long medianPpm, long deviationPpm, int peers) {
     /** Fewer peers give no anomaly. */
     public static final int PEERS_MIN = 5;
+
+    /** A party is compared with so many peers of the nearest turnover, because shares vary with size. */
+    public static final int PEERS_MAX = 41;
 
     /** Five percentage points. Without it, any difference from equal peers would be an anomaly. */
     public static final long DEVIATION_PPM_MIN = 50_000;
@@ -32,7 +35,7 @@ public record FlowAnomaly<P>(P party, Measure measure, long sharePpm, long media
     /** The published threshold of 3.5. An anomaly scores higher. */
     public static final long THRESHOLD_THOUSANDTHS = 3_500;
 
-    /** What is compared. Each is a share, so size alone is no anomaly. */
+    /** What is compared. Each is a share. */
     public enum Measure {
         /** The share of the turnover that went to a party and also came from it: a sign of wash trading. */
         ROUND_TRIP,
@@ -75,24 +78,34 @@ public record FlowAnomaly<P>(P party, Measure measure, long sharePpm, long media
         List<P> active = new TreeSet<>(peers)
                 .stream()
                         .filter(peer -> graph.contains(peer) && graph.turnover(peer) > 0)
+                        .sorted(Comparator.comparingLong(graph::turnover))
                         .toList();
         if (active.size() < PEERS_MIN) {
             return List.of();
         }
         long[] shares =
                 active.stream().mapToLong(peer -> measure.sharePpm(graph, peer)).toArray();
-        long median = median(Arrays.stream(shares));
-        long deviation =
-                Math.max(DEVIATION_PPM_MIN, median(Arrays.stream(shares).map(share -> Math.abs(share - median))));
+        int size = Math.min(PEERS_MAX, shares.length);
         return IntStream.range(0, shares.length)
-                .mapToObj(i -> new FlowAnomaly<>(active.get(i), measure, shares[i], median, deviation, shares.length))
+                .mapToObj(i -> {
+                    int first = Math.max(0, Math.min(i - size / 2, shares.length - size));
+                    long[] near =
+                            Arrays.stream(shares, first, first + size).sorted().toArray();
+                    return new FlowAnomaly<>(active.get(i), measure, shares[i], near[size / 2], deviation(near), size);
+                })
                 .filter(anomaly -> anomaly.scoreThousandths() > THRESHOLD_THOUSANDTHS)
-                .sorted(Comparator.comparingLong(anomaly -> -anomaly.sharePpm))
+                .sorted(Comparator.comparingLong(anomaly -> -anomaly.scoreThousandths()))
                 .toList();
     }
 
-    private static long median(LongStream values) {
-        long[] sorted = values.sorted().toArray();
-        return sorted[sorted.length / 2];
+    /** Often half of all shares are 0, and so is their median absolute deviation. The upper quartile still sees the spread. */
+    private static long deviation(long[] sorted) {
+        int middle = sorted.length / 2;
+        long absolute = Arrays.stream(sorted)
+                .map(share -> Math.abs(share - sorted[middle]))
+                .sorted()
+                .toArray()[middle];
+        int quartile = Math.min(sorted.length * 3 / 4, sorted.length - 3); // a pair must not mask itself
+        return Math.max(DEVIATION_PPM_MIN, Math.max(absolute, sorted[quartile] - sorted[middle]));
     }
 }

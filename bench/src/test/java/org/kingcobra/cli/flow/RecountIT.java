@@ -1,0 +1,358 @@
+package org.kingcobra.cli.flow;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.io.File;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Trail;
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+
+/**
+ * Transfers go through a group of four. The test keeps its own books in plain arrays, and compares them with the running
+ * group, its folder, its export and the Spark job. Profile spark makes a million transfers and runs the job.
+ *
+ * <p>There are two countries of two industries each. Coins circle within an industry, and leak from the first to the
+ * second. Only the first country pays tax. Party 0 is exempt. The period starts after the coins are minted.
+ */
+class RecountIT {
+    private static final String SPARK = System.getProperty("kingcobra.spark", "");
+    private static final boolean IS_FULL = !SPARK.isEmpty() || Boolean.getBoolean("kingcobra.nightly");
+    private static final int COINS = IS_FULL ? 20_000 : 800;
+    private static final int ROUNDS = IS_FULL ? 50 : 4;
+    private static final int INDUSTRY = IS_FULL ? 5 : 2;
+    private static final int HUB = 4 * INDUSTRY;
+    private static final int MINT = HUB + 1;
+    private static final long[] VALUES = {1, 20, 5, 100, 2};
+
+    @TempDir
+    Path folder;
+
+    private final List<Identity> parties = IntStream.rangeClosed(0, MINT)
+            .mapToObj(i -> Identities.wellKnown("party " + i))
+            .toList();
+    private final List<String> names = parties.stream()
+            .map(party -> HexFormat.of().formatHex(party.id().key().toByteArray()))
+            .toList();
+    private final int[][] holders = new int[COINS][ROUNDS + 1];
+    private final long[][] amounts = new long[MINT][MINT];
+    private final long[][] counts = new long[MINT][MINT];
+
+    @Test
+    void trailsFlowsAndTheAuditAgreeWithARecount() throws Exception {
+        Path home = folder.resolve("group");
+        Path export = folder.resolve("export");
+        try (ReplicaGroup group = Replicas.embedded(
+                4,
+                GroupOptions.DEFAULT.withFolder(home, Durability.ASYNC),
+                Ledger.mount(LedgerConfiguration.usual(id(MINT), 1L << 40)))) {
+            List<Client> clients = parties.stream().map(group::client).toList();
+            transfer(clients);
+            checkTrails(new MacClient(clients.get(HUB)));
+        }
+        Map<Path, Digest> before = contents(home);
+        FlowCommandTest.assertHas(
+                CommandRun.of("export", "--input", home.toString(), "--output", export.toString()),
+                ": " + COINS * (ROUNDS + 1) + " rows");
+        assertEquals(before, contents(home));
+        assertEquals(
+                edges(),
+                rows(export.resolve("edges.parquet")).stream()
+                        .filter(row -> !row.startsWith(names.get(MINT)))
+                        .toList());
+        checkReport(export);
+        if (!SPARK.isEmpty()) {
+            checkSpark(export);
+        }
+        System.out.println(COINS * ROUNDS + " transfers, " + edges().size() + " edges, " + evaded()
+                + " evaded, Spark compared: " + !SPARK.isEmpty());
+    }
+
+    private ClientId id(int party) {
+        return parties.get(party).id();
+    }
+
+    private long value(int coin) {
+        return VALUES[holders[coin][0] % VALUES.length];
+    }
+
+    private void transfer(List<Client> clients) {
+        for (int party = 0; party < HUB; party++) {
+            new MacClient(clients.get(MINT))
+                    .mint(VALUES[party % VALUES.length], COINS / HUB, id(party))
+                    .join()
+                    .orThrow();
+        }
+        IntStream.range(0, COINS).forEach(coin -> holders[coin][0] = coin / (COINS / HUB));
+        Random random = new Random(20);
+        for (int round = 0; round < ROUNDS; round++) {
+            Map<Integer, List<Spend>> spends = new TreeMap<>();
+            for (int coin = 0; coin < COINS; coin++) {
+                int payer = holders[coin][round];
+                int industry = payer / INDUSTRY | (random.nextInt(2 * ROUNDS) == 0 ? 1 : 0);
+                boolean isTax = round == ROUNDS - 1 && industry < 2 && random.nextInt(30) == 0;
+                int payee = isTax ? HUB : industry * INDUSTRY + (payer + 1 + random.nextInt(INDUSTRY - 1)) % INDUSTRY;
+                holders[coin][round + 1] = payee;
+                amounts[payer][payee] += value(coin);
+                counts[payer][payee]++;
+                spends.computeIfAbsent(payer, absent -> new ArrayList<>())
+                        .add(new Spend(new CoinId(coin + 1L), round, id(payee)));
+            }
+            spends.forEach((payer, all) -> assertTrue(clients.get(payer)
+                    .submit(Ledger.TAG, LedgerCommands.transfer(all))
+                    .join()
+                    .isDone()));
+        }
+    }
+
+    /** Every hop of every coin, every balance, and the proofs of some trails. */
+    private void checkTrails(MacClient reader) {
+        int[] seen = new int[COINS];
+        MoneyFlowGraph.Builder<ClientId> builder = MoneyFlowGraph.builder();
+        reader.hops().forEachRemaining(move -> {
+            int coin = (int) move.coin().serial() - 1;
+            int position = seen[coin]++;
+            assertEquals(
+                    List.of(
+                            position,
+                            id(position == 0 ? MINT : holders[coin][position - 1]),
+                            id(holders[coin][position]),
+                            value(coin)),
+                    List.of(move.position(), move.payer(), move.payee(), move.value()));
+            builder.add(move.payer(), move.payee(), move.value());
+        });
+        assertTrue(Arrays.stream(seen).allMatch(hops -> hops == ROUNDS + 1));
+        MoneyFlowGraph<ClientId> graph = builder.build();
+        IntStream.range(0, MINT)
+                .forEach(party -> assertEquals(reader.balance(id(party)).join(), graph.storage(id(party))));
+        for (int coin = 0; coin < COINS; coin += 499) {
+            CoinId serial = new CoinId(coin + 1L);
+            Trail trail = reader.trail(serial, 0).join().orThrow();
+            assertEquals("", trail.reasonAgainst(serial, trail.roots()));
+            assertEquals(Arrays.stream(holders[coin]).mapToObj(this::id).toList(), Lists.reverse(trail.holders()));
+        }
+    }
+
+    private long inflow(int party) {
+        return Arrays.stream(amounts).mapToLong(row -> row[party]).sum();
+    }
+
+    private long outflow(int party) {
+        return Arrays.stream(amounts[party]).sum();
+    }
+
+    /** From the coins that the party held at both ends of the period, not from the edges. */
+    private long base(int party) {
+        return amounts[party][HUB]
+                + IntStream.range(0, COINS)
+                        .mapToLong(coin -> (holders[coin][ROUNDS] == party ? value(coin) : 0)
+                                - (holders[coin][0] == party ? value(coin) : 0))
+                        .sum();
+    }
+
+    private BigDecimal shortfall(int party) {
+        return BigDecimal.valueOf(Math.max(0, base(party)) - 10 * amounts[party][HUB], 1);
+    }
+
+    private String evaded() {
+        return IntStream.range(1, HUB)
+                .mapToObj(party -> shortfall(party).max(BigDecimal.ZERO))
+                .reduce(BigDecimal.ZERO, BigDecimal::add)
+                .stripTrailingZeros()
+                .toPlainString();
+    }
+
+    private List<String> members(IntPredicate isMember) {
+        return IntStream.range(0, MINT)
+                .filter(isMember)
+                .mapToObj(names::get)
+                .sorted()
+                .toList();
+    }
+
+    private List<String> industry(int party) {
+        return members(other -> other / INDUSTRY == party / INDUSTRY);
+    }
+
+    private List<String> country(int party) {
+        return members(other -> other % HUB / (2 * INDUSTRY) == party % HUB / (2 * INDUSTRY));
+    }
+
+    private List<String> edges() {
+        return table(
+                IntStream.range(0, MINT * MINT).filter(i -> counts[i / MINT][i % MINT] > 0),
+                i -> List.of(
+                        names.get(i / MINT),
+                        names.get(i % MINT),
+                        amounts[i / MINT][i % MINT],
+                        counts[i / MINT][i % MINT]));
+    }
+
+    /** The least of all cuts in the first country between its first and its last party. The hub pays nobody. */
+    private long minimumCut() {
+        int size = 2 * INDUSTRY;
+        return IntStream.range(0, 1 << (size - 1))
+                .filter(side -> side % 2 == 1)
+                .mapToLong(side -> IntStream.range(0, size * size)
+                        .filter(i -> ((side >> (i / size)) & 1) > ((side >> (i % size)) & 1))
+                        .mapToLong(i -> amounts[i / size][i % size])
+                        .sum())
+                .min()
+                .orElseThrow();
+    }
+
+    private void checkReport(Path export) {
+        CommandRun run = CommandRun.of(
+                "flow",
+                "--json",
+                "--input",
+                export.toString(),
+                "--from=" + (COINS + 1),
+                "--tax-hub",
+                names.get(HUB),
+                "--tax-rate=0.1",
+                "--exempt",
+                names.get(0),
+                "--max-flow",
+                names.get(0),
+                names.get(2 * INDUSTRY - 1));
+        long estimate = IntStream.range(1, HUB)
+                .mapToLong(party -> base(party) - 10 * amounts[party][HUB])
+                .sum();
+        FlowCommandTest.assertHas(
+                run,
+                "payments:" + COINS * ROUNDS + ",",
+                "coins:" + COINS + ",gaps:0,",
+                "strong:5,weak:2,",
+                "value:" + minimumCut() + ",",
+                "evaded:" + evaded() + ",estimate:"
+                        + BigDecimal.valueOf(estimate, 1).stripTrailingZeros().toPlainString() + ",");
+        for (int party = 1; party < HUB; party++) {
+            FlowCommandTest.assertHas(
+                    run,
+                    names.get(party) + ",inflow:" + inflow(party) + ",outflow:" + outflow(party) + ",",
+                    names.get(party) + ",base:" + base(party) + ",due:"
+                            + BigDecimal.valueOf(Math.max(0, base(party)), 1) + ",paid:" + amounts[party][HUB]
+                            + ",shortfall:" + shortfall(party) + "}",
+                    "parties:[" + String.join(",", industry(party)) + "],cycle");
+        }
+    }
+
+    private void checkSpark(Path export) throws Exception {
+        Path result = folder.resolve("spark");
+        Path log = Path.of(SPARK, "spark.log");
+        List<String> command = Lists.newArrayList(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx2g",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:ReservedCodeCacheSize=200m");
+        Stream.of("java.lang", "java.lang.invoke", "java.nio", "java.util", "sun.nio.ch", "sun.security.action")
+                .forEach(name -> command.add("--add-opens=java.base/" + name + "=ALL-UNNAMED"));
+        Stream.of("master=local[1]", "ui.enabled=false", "driver.host=127.0.0.1", "sql.shuffle.partitions=2")
+                .forEach(setting -> command.add("-Dspark." + setting));
+        Collections.addAll(
+                command,
+                "-cp",
+                Path.of(SPARK, "classes") + File.pathSeparator + Files.readString(Path.of(SPARK, "spark.classpath")),
+                "org.kingcobra.spark.FlowJob",
+                export.resolve("hops.parquet").toString(),
+                result.toString(),
+                Integer.toString(COINS + 1),
+                names.get(HUB),
+                "0.1",
+                names.get(0));
+        Process job = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertEquals(0, job.waitFor(), "see " + log);
+        } finally {
+            job.destroyForcibly();
+        }
+        assertEquals(edges(), rows(result.resolve("edges")));
+        assertEquals(
+                table(
+                        IntStream.range(0, MINT),
+                        party -> List.of(
+                                names.get(party),
+                                inflow(party),
+                                outflow(party),
+                                industry(party).get(0),
+                                country(party).get(0))),
+                rows(result.resolve("parties")));
+        assertEquals(
+                table(
+                        IntStream.range(0, COINS),
+                        coin -> List.of(coin + 1, ROUNDS + 1, names.get(holders[coin][ROUNDS]), 0)),
+                rows(result.resolve("trails")));
+        assertEquals(
+                table(
+                        IntStream.range(1, HUB),
+                        party -> List.of(names.get(party), base(party), amounts[party][HUB], shortfall(party))),
+                rows(result.resolve("tax")));
+    }
+
+    private static List<String> table(IntStream keys, IntFunction<List<?>> row) {
+        return keys.mapToObj(row).map(Joiner.on(' ')::join).sorted().toList();
+    }
+
+    private static List<String> rows(Path table) throws IOException, UsageException {
+        List<String> rows = new ArrayList<>();
+        for (Path file : contents(table).keySet()) {
+            if (TableFiles.isParquet(file)) {
+                TableFiles.read(file, row -> rows.add(String.join(" ", row.cells())));
+            }
+        }
+        return rows.stream().sorted().toList();
+    }
+
+    private static Map<Path, Digest> contents(Path root) throws IOException {
+        Map<Path, Digest> contents = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                contents.put(file, Digest.of(ByteString.copyFrom(Files.readAllBytes(file))));
+            }
+        }
+        return contents;
+    }
+}

@@ -1,0 +1,97 @@
+package org.kingcobra.cli.flow;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.runtime.StoredGroup;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.MacClient;
+
+/** A group whose second service moves coins, so that the ledger alone cannot replay the log. */
+public class StoredGroupIT {
+    private static final Identity MINT = Identities.wellKnown("mint");
+    private static final ClientId ALICE = Identities.wellKnown("alice").id();
+    private static final int FINES = 9;
+
+    @TempDir
+    Path folder;
+
+    public static List<Mount> mounts(Genesis genesis) {
+        return mounts();
+    }
+
+    private static List<Mount> mounts() {
+        return List.of(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)), new Mount(FINES, "fines", space -> {
+            ReplicatedCell<Long> last = space.cell("last", Codec.LONG, 0L);
+            return (command, context) -> {
+                last.set(context.service(Ledger.class).fine(ALICE, MINT.id(), 1, command));
+                return Reply.DONE;
+            };
+        }));
+    }
+
+    /** Returns the run without the second service's code. */
+    private CommandRun fineAndRead(int fines) throws IOException {
+        try (ReplicaGroup group = Replicas.embedded(
+                4, GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC), mounts().toArray(Mount[]::new))) {
+            Client client = group.client(MINT);
+            new MacClient(client).mint(1, 1_000, ALICE).join().orThrow();
+            IntStream.range(0, fines)
+                    .forEach(i -> client.submit(FINES, ByteString.EMPTY).join());
+        }
+        Files.move(folder.resolve("replica-0"), folder.resolve("lost"));
+        FlowCommandTest.assertHas(
+                CommandRun.of(
+                        "flow",
+                        "--json",
+                        "--input",
+                        folder.toString(),
+                        "--services",
+                        getClass().getName()),
+                "volume:" + (1_000 + fines) + ",",
+                "inputWarnings:0,");
+        CommandRun partial = CommandRun.of("flow", "--json", "--input", folder.toString());
+        assertTrue(partial.status() == 1 && partial.err().contains("give --services"), partial::toString);
+        return partial;
+    }
+
+    @Test
+    void theLogIsReplayedOnlyWithAllServices() throws IOException {
+        FlowCommandTest.assertHas(fineAndRead(2), "volume:0,");
+        StoredGroup stored = new StoredGroup(folder);
+        assertThrows(
+                MalformedStateException.class,
+                () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.usual(ALICE, 1_000)))));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    void aCheckpointIsReadWithoutTheOtherServices() throws IOException {
+        FlowCommandTest.assertHas(fineAndRead(290), "parties:2,edges:2,", "coins:1000,gaps:0,");
+    }
+}

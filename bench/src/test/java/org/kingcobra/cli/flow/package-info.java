@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.flow;
+
+import org.jspecify.annotations.NullMarked;

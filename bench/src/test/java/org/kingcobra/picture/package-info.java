@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.picture;
+
+import org.jspecify.annotations.NullMarked;

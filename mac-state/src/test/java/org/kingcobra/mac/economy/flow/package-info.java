@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.mac.economy.flow;
+
+import org.jspecify.annotations.NullMarked;
