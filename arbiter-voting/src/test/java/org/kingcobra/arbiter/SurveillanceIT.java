@@ -1,5 +1,8 @@
 package org.kingcobra.arbiter;
 
+import org.kingcobra.arbiter.surveillance.MarketAuditor;
+import java.util.TreeSet;
+import java.util.Set;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import java.util.ArrayList;
@@ -66,14 +69,15 @@ List<Integer> sellers = new ArrayList<>(IntStream.range(0, 12).boxed().toList())
 Collections.shuffle(sellers, random);
 market.watch(sellers.size(), test);
 IntStream.range(0, 4).forEach(i -> market.quote(sellers.get(i), i == 0 ? 180 : 110));
-for (int round = 0; round < test.alarmBits() / 2; round++) {
+Set<ClientId> accused = new TreeSet<>();
+for (int round = 0; round < 2 * test.alarmBits() && accused.size() < 4; round++) {
 market.buy(CUSTOMER, sellers.get(0));
 market.buy(sellers.get(1), sellers.get(2));
 market.buy(sellers.get(2), sellers.get(1));
 market.buy(CUSTOMER, sellers.get(3));
 market.pay(sellers.get(3), CUSTOMER, 50);
 sellers.stream().skip(4).forEach(seller -> market.tradeHonestly(seller, random));
-market.audit();
+market.audit().stream().filter(MarketAuditor.Signal::alarm).forEach(alarm -> accused.add(alarm.member()));
 }
 return sellers.stream().limit(4).map(market::id).toList();
 }

@@ -127,7 +127,7 @@ findings.clearCycles();
 submit.run();
 assertRefused(SurveillanceStatus.AUDIT_IS_STALE, submit);
 market.market(AUTHORITY).deleteType(TYPE).join().orThrow();
-market.market(1).defineType(TYPE, "a dearer service").join().orThrow();
+market.market(1).defineType(TYPE, "dearer-service").join().orThrow();
 assertRefused(SurveillanceStatus.TYPE_IS_NOT_THE_AUTHORITYS, market::audit);
 assertRefused(SurveillanceStatus.TYPE_IS_NOT_THE_AUTHORITYS, () -> market.auditor.watch(sector));
 market.auditor.unwatch(TYPE);

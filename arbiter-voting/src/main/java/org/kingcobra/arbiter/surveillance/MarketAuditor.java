@@ -7,7 +7,7 @@ import org.kingcobra.mac.MacClient;
 import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import java.util.Map;
-import org.kingcobra.request.wire.MemberState;
+import org.kingcobra.arbiter.surveillance.wire.MemberState;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.arbiter.surveillance.wire.AuditResult;
 import java.util.List;
