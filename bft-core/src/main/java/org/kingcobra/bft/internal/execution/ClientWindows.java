@@ -319,7 +319,6 @@ final class ClientWindows implements ReplicatedCollection {
         opened = 0;
         List<ClientWindow> placed = new ArrayList<>();
         for (WindowCodec.Stored stored : decode(given)) {
-            pages.changed(new Loss(stored.window().client(), stored.forgottenAt()));
             if (stored.forgottenAt() > 0) {
                 lost.put(new Loss(stored.window().client(), stored.forgottenAt()), stored.window());
             } else if (stored.window().client().equals(ANYBODY)) {
@@ -336,6 +335,10 @@ final class ClientWindows implements ReplicatedCollection {
             enter(restored);
             opened = Math.max(opened, restored.lastActive());
         }
+        // Only now: the pages drop changed keys that have no entry.
+        changed(ANYBODY);
+        windows.keySet().forEach(this::changed);
+        lost.keySet().forEach(pages::changed);
         windows.values().stream()
                 .filter(restored -> !restored.history().isEmpty())
                 .sorted(Comparator.comparingLong(restored -> restored.history().newest()))
