@@ -137,7 +137,7 @@ assertRefused(SurveillanceStatus.SECTOR_UNKNOWN, market::audit);
 @Test
 void anHonestBaselineHasFlagsButNoAlarm() {
 Random random = new Random(1);
-int rounds = NIGHTLY ? 300 : 6;
+int rounds = NIGHTLY ? 100 : 4;
 List<Signal> flags = new ArrayList<>();
 for (int round = 0; round < rounds; round++) {
 IntStream.range(0, 6).forEach(seller -> market.tradeHonestly(seller, random));

@@ -59,7 +59,8 @@ try {
 // Revenue is read before the hops. A sale in between then looks like a gift, which favours the member.
 SectorView records = SectorView.parseFrom(client.read(SurveillanceService.TAG, Codec.LONG.encode((long) type.number())).orThrow().result());
 HopReader hops = new MacClient(client).hops();
-AuditFindings.Builder findings = AuditFindings.newBuilder().setType(type.number()).setRound(records.getSector().getRound()).setLastHop(hops.total()).addAllFlows(flows(records, hops)).addAllCycles(cycles(records));
+List<MemberCycle> cycles = cycles(records);
+AuditFindings.Builder findings = AuditFindings.newBuilder().setType(type.number()).setRound(records.getSector().getRound()).setLastHop(hops.total()).addAllFlows(flows(records, cycles, hops)).addAllCycles(cycles);
 return AuditResult.parseFrom(execute(SurveillanceCommand.newBuilder().setAudit(findings))).getSignalsList().stream()
 .map(one -> new Signal(new ClientId(one.getMember()), Indicator.valueOf(one.getIndicator()), one.getScoreBits(), one.getAlarm(), one.getObservation())).toList();
 } catch (InvalidProtocolBufferException e) {
@@ -67,7 +68,7 @@ throw new IllegalStateException("expected an answer of this version of market su
 }
 }
 
-private static List<MemberFlow> flows(SectorView records, HopReader hops) {
+private static List<MemberFlow> flows(SectorView records, List<MemberCycle> cycles, HopReader hops) {
 List<ClientId> members = Sector.of(records.getSector().getTerms()).members();
 Map<ClientId, Integer> places = Maps.toMap(members, members::indexOf);
 long[] direct = new long[members.size()];
@@ -86,7 +87,10 @@ direct[payer] = LongMath.saturatedAdd(direct[payer], isOfThisRound ? move.value(
 }
 if (isOfThisRound && (isWatched(records, payer, move) || isWatched(records, payee, move))) { round.add(move.payer(), move.payee(), move.value()); }
 }
-List<ClientId> outliers = Lists.transform(FlowAnomaly.among(round.build(), members, FlowAnomaly.Measure.ROUND_TRIP), FlowAnomaly::party);
+// The round trips of a ring, which is flagged already, would mask those of other members.
+List<ClientId> peers = new ArrayList<>(members);
+cycles.forEach(cycle -> peers.removeAll(Lists.transform(cycle.getMembersList(), members::get)));
+List<ClientId> outliers = Lists.transform(FlowAnomaly.among(round.build(), peers, FlowAnomaly.Measure.ROUND_TRIP), FlowAnomaly::party);
 return IntStream.range(0, members.size()).mapToObj(i -> MemberFlow.newBuilder().setDirectPayments(direct[i]).setNetOffMarket(net[i]).setRoundTripOutlier(outliers.contains(members.get(i))).build()).toList();
 }
 
