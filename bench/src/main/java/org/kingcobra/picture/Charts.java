@@ -126,6 +126,11 @@ public final class Charts {
         Axis x = new Axis(first - origin, first - origin + length, Math.max(1, Axis.step(length)), LEFT, WIDTH - 140);
         Axis y = valueAxis(points.stream().mapToDouble(PriceSeries.Point::value).summaryStatistics());
         drawGrid(svg, x, y, "", origin == 0 ? periodName : periodName + " since " + first);
+        drawLines(svg, shown, x, y, origin);
+        return svg.end();
+    }
+
+    private static void drawLines(Svg svg, List<PriceSeries> shown, Axis x, Axis y, double origin) {
         double[] lasts = shown.stream()
                 .mapToDouble(series -> Iterables.getLast(series.points()).value())
                 .toArray();
@@ -154,7 +159,6 @@ public final class Charts {
                     "<text x='%s' y='%s'><tspan fill='%s' font-weight='700'>%s</tspan> %s</text></g>",
                     x.end + 10, rows[i] + 4, Svg.color(i), Svg.shorten(series.name(), 12), Svg.compact(lasts[i], 3));
         }
-        return svg.end();
     }
 
     /** Starts at 0, unless all values are near the largest. */

@@ -112,7 +112,7 @@ final class SampleEconomy {
                     rank -> 95 + 18 * rank * rank + random.nextInt(20));
         }
         FAMILIES.forEach(family ->
-                pay(family, SHOPS, good -> (int) prices[good][month] * (3 - good + random.nextInt(good + 1) / 2)));
+                pay(family, SHOPS, good -> ((int) prices[good][month]) * (3 - good + random.nextInt(good + 1) / 2)));
         for (int good = 0; good < GOODS.size(); good++) {
             int takings = account(SHOPS.get(good)).coins.size();
             int supplier = good;

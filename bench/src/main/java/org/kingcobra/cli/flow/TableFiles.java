@@ -15,6 +15,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +32,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
-import org.apache.commons.csv.CSVPrinter;
 import org.apache.commons.csv.CSVRecord;
 import org.apache.parquet.schema.LogicalTypeAnnotation.DecimalLogicalTypeAnnotation;
 import org.apache.parquet.schema.MessageType;
@@ -104,10 +104,10 @@ final class TableFiles {
             });
             return new Output(writer::write, writer);
         }
-        CSVPrinter printer =
-                CSVFormat.DEFAULT.builder().setRecordSeparator('\n').get().print(file, StandardCharsets.UTF_8);
-        printer.printRecord(Lists.transform(schema.getFields(), Type::getName));
-        return new Output(row -> printer.printRecord(Arrays.copyOf(row.toArray(), schema.getFieldCount())), printer);
+        CSVFormat format = CSVFormat.DEFAULT.builder().setRecordSeparator('\n').get();
+        Writer text = Files.newBufferedWriter(file);
+        format.printRecord(text, schema.getFields().stream().map(Type::getName).toArray());
+        return new Output(row -> format.printRecord(text, Arrays.copyOf(row.toArray(), schema.getFieldCount())), text);
     }
 
     /** Reads all rows. An {@link IllegalArgumentException} of the consumer ends the reading with the row's number. */

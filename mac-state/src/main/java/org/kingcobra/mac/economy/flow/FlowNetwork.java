@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jgrapht.Graph;
 import org.jgrapht.alg.flow.DinicMFImpl;
-import org.jgrapht.alg.flow.EdmondsKarpMFImpl;
 import org.jgrapht.graph.DefaultWeightedEdge;
 import org.jgrapht.graph.SimpleDirectedWeightedGraph;
 
@@ -58,15 +57,13 @@ final class FlowNetwork {
             augment(source, sink, LOW_BITS);
         }
         augment(source, sink, 0);
-        long value = netOutflow(source);
-        BitSet side = reachable(source);
-        checkState(!side.get(sink), "expected no augmenting path after a flow of %s", value);
+        augmentPaths(source, sink);
         for (int node = 0; node < arcs.size(); node++) {
             checkState(
                     node == source || node == sink || netOutflow(node) == 0, "expected conservation at node %s", node);
             arcs.get(node).values().forEach(arc -> checkState(arc.flow <= arc.capacity, "expected a feasible flow"));
         }
-        return value;
+        return netOutflow(source);
     }
 
     private long netOutflow(int node) {
@@ -83,31 +80,54 @@ final class FlowNetwork {
                         residual.setEdgeWeight(residual.addEdge(from, to), (double) room);
                     }
                 }));
-        solve(residual, source, sink).forEach((edge, flow) -> {
-            int from = residual.getEdgeSource(edge);
-            int to = residual.getEdgeTarget(edge);
-            arc(from, to).flow += flow.longValue() << shift;
-            arc(to, from).flow -= flow.longValue() << shift;
-        });
+        solve(residual, source, sink)
+                .forEach((edge, flow) ->
+                        push(residual.getEdgeSource(edge), residual.getEdgeTarget(edge), flow.longValue() << shift));
     }
 
     private static <E> Map<E, Double> solve(Graph<Integer, E> graph, int source, int sink) {
         try {
             return new DinicMFImpl<>(graph).getMaximumFlow(source, sink).getFlowMap();
-        } catch (StackOverflowError e) { // Dinic recurses along each path; Edmonds-Karp is slower, but does not
-            return new EdmondsKarpMFImpl<>(graph).getMaximumFlow(source, sink).getFlowMap();
+        } catch (StackOverflowError e) { // JGraphT recurses along each path; augmentPaths does the work instead
+            return Map.of();
         }
+    }
+
+    /** Augments along shortest paths until none is left (Edmonds and Karp, 1972). Usually there is none. */
+    private void augmentPaths(int source, int sink) {
+        int[] parents = new int[arcs.size()];
+        while (search(source, parents).get(sink)) {
+            long room = Long.MAX_VALUE;
+            for (int to = sink; to != source; to = parents[to]) {
+                Arc arc = arc(parents[to], to);
+                room = Math.min(room, arc.capacity - arc.flow);
+            }
+            for (int to = sink; to != source; to = parents[to]) {
+                push(parents[to], to, room);
+            }
+        }
+    }
+
+    private void push(int from, int to, long amount) {
+        arc(from, to).flow += amount;
+        arc(to, from).flow -= amount;
     }
 
     /** The nodes that the residual network connects to the source: the smallest source side of a minimum cut. */
     BitSet reachable(int source) {
+        return search(source, new int[arcs.size()]);
+    }
+
+    private BitSet search(int source, int[] parents) {
         BitSet reached = new BitSet();
         reached.set(source);
         ArrayDeque<Integer> queue = new ArrayDeque<>(List.of(source));
         while (!queue.isEmpty()) {
-            arcs.get(queue.remove()).forEach((to, arc) -> {
+            int from = queue.remove();
+            arcs.get(from).forEach((to, arc) -> {
                 if (arc.flow < arc.capacity && !reached.get(to)) {
                     reached.set(to);
+                    parents[to] = from;
                     queue.add(to);
                 }
             });

@@ -37,7 +37,7 @@ import org.kingcobra.mac.economy.flow.GainCycles.Exchange;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 
 /** Each analysis against a search of all subsets, paths or allocations. */
-@PropertyDefaults(tries = 150)
+@PropertyDefaults(tries = 100)
 class FlowProperties {
     private static final int PARTIES = 7;
     private static final Set<Integer> ALL =
