@@ -2,12 +2,14 @@ package org.kingcobra.workload;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.Reader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
@@ -20,6 +22,13 @@ import org.kingcobra.sim.workload.Size;
 final class Trader extends ServiceUser {
     private static final int MINT = 0;
     private static final int FIRST_COINS = 3;
+
+    /** Enough hops for one archive file of a simulated replica. */
+    private static final int RESERVE_COINS = 64;
+
+    /** Holds coins that never move. They push the others' hops into the archive. */
+    private static final ClientId RESERVE = new ClientId(Digest.ZERO.bytes());
+
     private static final List<Long> DENOMINATIONS = List.of(1L, 2L, 5L, 10L);
 
     private final ArrayDeque<Spend> coins = new ArrayDeque<>();
@@ -38,6 +47,7 @@ final class Trader extends ServiceUser {
         }
         if (me == MINT && hasNotBegun()) {
             all.forEach(client -> add(envelope, mint(client, FIRST_COINS)));
+            add(envelope, mint(RESERVE, 2 * RESERVE_COINS));
         }
         int count = 1 + random.below(size.together());
         while (envelope.size() < count && !isDone() && !waits) {
@@ -60,10 +70,12 @@ final class Trader extends ServiceUser {
             return LedgerCommands.reap();
         }
         if (what == 2) {
-            return LedgerCommands.supply();
+            return spent.isEmpty()
+                    ? LedgerCommands.supply()
+                    : LedgerCommands.trail(random.pick(spent).coin(), 0);
         }
         if (what <= 4 && me == MINT) {
-            return mint(random.pick(all), 1);
+            return what == 3 ? mint(RESERVE, RESERVE_COINS) : mint(random.pick(all), 1);
         }
         if (coins.isEmpty()) {
             waits = true;

@@ -28,7 +28,7 @@ public interface ReplicaGroup extends AutoCloseable {
     /** Looks at a service of one replica between two batches; the view must neither change nor keep it. */
     <S extends Service, R> R look(int replica, Class<S> type, Function<S, R> view);
 
-    /** The whole state of one replica, page by page. */
+    /** The state of one replica, page by page. Of its archive files it holds only the roots. */
     StateImage snapshot(int replica);
 
     /**

@@ -91,8 +91,8 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> REAL_FILES = named(
             "the log's real files",
             type -> type.getName()
-                    .matches(
-                            INTERNAL.replace(".", "\\.") + "\\.log\\.(FileStorage|ReplicaFolder|GrowingFile)(\\$.*)?"));
+                    .matches(INTERNAL.replace(".", "\\.")
+                            + "\\.log\\.(FileStorage|ReplicaFolder|ArchiveFolder)(\\$.*)?"));
 
     @ArchTest
     static final ArchRule NO_THREADS_OR_CLOCKS_IN_PURE_PACKAGES = noClasses()

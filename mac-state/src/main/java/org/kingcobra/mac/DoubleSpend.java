@@ -107,9 +107,11 @@ public record DoubleSpend(
                 ProofMessages.decode(message.getPayer()),
                 ProofMessages.decode(message.getReceiver()),
                 new LedgerRoots(new Digest(message.getHopsRoot()), new Digest(message.getParticipantsRoot())));
-        // both throw for bytes that are no hop: better here than when the evidence is judged
+        // these throw for bytes that are no hop or participant: better here than when the evidence is judged
         Hop.of(evidence.owned);
         Hop.of(evidence.spent);
+        Participants.id(evidence.payer);
+        Participants.id(evidence.receiver);
         return evidence;
     }
 }

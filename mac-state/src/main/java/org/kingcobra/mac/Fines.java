@@ -7,10 +7,10 @@ import java.util.List;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.Coins;
+import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.ledger.HopLink;
 
 /**
  * Takes an amount from a participant. Large coins go first; if none fits what is left, the ledger breaks one into change: the coin is
@@ -76,7 +76,7 @@ final class Fines {
         int end = state.coins.count() + 1;
         for (int coin = state.coins.find(holder, 1, end); coin < end; coin = state.coins.find(holder, coin + 1, end)) {
             List<Integer> equals = free.get(state.coins.denomination(coin));
-            if (equals.size() < COINS_MAX && state.coins.isFree(coin) && state.position(coin) < HopLink.POSITION_MAX) {
+            if (equals.size() < COINS_MAX && state.coins.isFree(coin) && state.position(coin) < Hop.POSITION_MAX) {
                 equals.add(coin);
             }
         }
@@ -102,7 +102,7 @@ final class Fines {
         List<Integer> pieces = new ArrayList<>(off);
         pieces.addAll(rest);
         int first = state.coins.count() + 1;
-        long link = HopHistory.link(Coins.hop(state.coins.newest(coin)), 0, HopKind.CHANGED);
+        HopHistory.Link link = new HopHistory.Link(Coins.hop(state.coins.newest(coin)), 0, HopKind.CHANGED);
         for (int i = 0; i < pieces.size(); i++) {
             long hop = state.hops.append(first + i, holder, stamp, i, link);
             int serial = state.coins.mint(pieces.get(i), holder, hop);

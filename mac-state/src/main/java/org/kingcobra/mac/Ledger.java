@@ -209,7 +209,7 @@ public final class Ledger implements Service, StakeRegistry {
         return queries.trail(coin.serial(), 0, Trail.HOPS_MAX);
     }
 
-    /** As {@link #trail}, without proofs; empty for no coin. Costs a service above next to nothing. */
+    /** As {@link #trail}, without proofs; empty for no coin. Only archived hops count as work. */
     public HopPath path(CoinId coin) {
         return queries.path(coin.serial());
     }

@@ -26,7 +26,7 @@ import org.kingcobra.mac.wire.TrailQuery;
 final class LedgerQueries {
     /** Coins or participants that one question may name. */
     static final int ASKED_MAX = 8_192;
-    /** Coins that one question about holdings passes at most: some 2 ms. */
+    /** Coins that one question about holdings passes at most: some 6 ms. */
     static final int PASSED_MAX = 1 << 22;
 
     /** To find a participant by their key. */
@@ -181,9 +181,12 @@ final class LedgerQueries {
         int asked = query.getLimit() < 1 || query.getLimit() > Trail.HOPS_MAX ? Trail.HOPS_MAX : query.getLimit();
         int limit = Math.min(asked, state.position((int) query.getCoin()) + 1);
         state.work.spend((long) limit * PROVED_HOP_STEPS);
-        return trail(query.getCoin(), query.getFromHop(), limit)
-                .map(answer)
-                .orElse(Reply.refused(LedgerStatus.COIN_UNKNOWN));
+        Optional<Trail> found = trail(query.getCoin(), query.getFromHop(), limit);
+        // at most 128 hops, so they may be counted afterwards; a proof reads the block and its path
+        found.ifPresent(trail -> trail.steps()
+                .forEach(step ->
+                        state.work.spend(2L * state.hops.archiveSteps(step.hop().index() + 1))));
+        return found.map(answer).orElse(Reply.refused(LedgerStatus.COIN_UNKNOWN));
     }
 
     /** The newest hops, as far as each is the coin's and at the position that leads on from the one before. */
@@ -192,7 +195,7 @@ final class LedgerQueries {
             return new HopPath(0, List.of());
         }
         long newest = state.coins.newest((int) serial);
-        int position = Coins.position(newest);
+        int position = state.position((int) serial);
         int claimed = Math.min(Trail.HOPS_MAX, position + 1);
         List<ClientId> holders = new ArrayList<>();
         long hop = Coins.hop(newest);
@@ -200,6 +203,7 @@ final class LedgerQueries {
             if (state.hops.serial(hop) != serial || state.hops.position(hop) != position - i) {
                 break;
             }
+            state.work.count(state.hops.archiveSteps(hop));
             holders.add(state.participants.id(state.hops.receiver(hop)));
             hop = state.hops.previous(hop);
         }

@@ -90,7 +90,7 @@ final class LedgerState {
 
     /** How often the coin has moved. */
     int position(int serial) {
-        return Coins.position(coins.newest(serial));
+        return coins.position(serial);
     }
 
     /** Whether so many coins can go to a receiver, perhaps a new one. */
@@ -101,7 +101,7 @@ final class LedgerState {
     /** The coin goes to a new holder, and its trail grows by one hop. Balances are the caller's. */
     void move(int serial, int receiver, HopHistory.Stamp stamp, int element, HopKind kind) {
         long newest = coins.newest(serial);
-        long link = HopHistory.link(Coins.hop(newest), Coins.position(newest) + 1, kind);
+        HopHistory.Link link = new HopHistory.Link(Coins.hop(newest), position(serial) + 1, kind);
         coins.move(serial, receiver, hops.append(serial, receiver, stamp, element, link), movesSoFar(newest) + 1);
     }
 

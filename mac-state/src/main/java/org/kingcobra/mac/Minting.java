@@ -29,7 +29,7 @@ final class Minting {
         int denomination = state.configuration.denominations().indexOf(mint.getDenomination());
         int holder = state.participants.register(new ClientId(mint.getReceiver()));
         HopHistory.Stamp stamp = new HopHistory.Stamp(command.sequence(), command.index());
-        long link = HopHistory.link(0, 0, HopKind.MINTED);
+        HopHistory.Link link = new HopHistory.Link(0, 0, HopKind.MINTED);
         for (int i = 0; i < mint.getCount(); i++) {
             long hop = state.hops.append(first + i, holder, stamp, i, link);
             state.coins.mint(denomination, holder, hop);

@@ -131,6 +131,7 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
     private static Step step(TrailReply reply, int i) {
         Step step = new Step(ProofMessages.decode(reply.getHops(i)), ProofMessages.decode(reply.getHolders(i)));
         step.facts(); // throws for bytes that are no hop
+        step.holder(); // or no participant
         return step;
     }
 }

@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import org.kingcobra.mac.ledger.CoinRun;
 import org.kingcobra.mac.ledger.Coins;
-import org.kingcobra.mac.ledger.HopLink;
+import org.kingcobra.mac.ledger.Hop;
 
 /** Whether a participant may give a coin away, as they signed it: coin, hop and receiver. Changes nothing. */
 class TransferRule {
@@ -37,16 +37,14 @@ class TransferRule {
         }
         int coin = (int) serial;
         long newest = state.coins.newest(coin);
-        int position = Coins.position(newest);
+        int position = state.position(coin);
         if (hop != position) {
             return hop > position ? LedgerStatus.HOP_NOT_REACHED : checkHopGoneBy(signer, coin, hop, receiver);
         }
         if (state.coins.holder(coin) != signer) {
             return LedgerStatus.NOT_THE_OWNER;
         }
-        return state.coins.isFree(coin)
-                        && position < HopLink.POSITION_MAX
-                        && state.mayMove(newest, receiver == NEWCOMER)
+        return state.coins.isFree(coin) && position < Hop.POSITION_MAX && state.mayMove(newest, receiver == NEWCOMER)
                 ? LedgerStatus.DONE
                 : checkLocked(coin, position);
     }
@@ -60,9 +58,9 @@ class TransferRule {
     int allowed(int signer, CoinRun run, int count, SpendColumns columns, int from) {
         for (int i = 0; i < count; i++) {
             long newest = run.newest(i);
-            int position = Coins.position(newest);
+            int position = run.position(i);
             boolean isHeld = columns.hop(from + i) == position && run.holder(i) == signer && run.isFree(i);
-            if (!isHeld || position >= HopLink.POSITION_MAX || !state.mayMove(newest, false)) {
+            if (!isHeld || position >= Hop.POSITION_MAX || !state.mayMove(newest, false)) {
                 return i;
             }
         }
@@ -76,7 +74,7 @@ class TransferRule {
         if (state.coins.isEscrowed(coin)) {
             return LedgerStatus.COIN_IN_ESCROW;
         }
-        return position < HopLink.POSITION_MAX ? LedgerStatus.COIN_MOVED_TOO_OFTEN : LedgerStatus.COIN_WORN_OUT;
+        return position < Hop.POSITION_MAX ? LedgerStatus.COIN_MOVED_TOO_OFTEN : LedgerStatus.COIN_WORN_OUT;
     }
 
     /**
@@ -88,21 +86,26 @@ class TransferRule {
             return LedgerStatus.HOP_TOO_LONG_AGO;
         }
         long next = hopAfter(coin, hop);
+        int received = state.hops.receiver(next);
         if (signer == 0 || state.hops.receiver(state.hops.previous(next)) != signer) {
             return LedgerStatus.NOT_THE_OWNER;
         }
-        return state.hops.receiver(next) == receiver ? LedgerStatus.ALREADY_TRANSFERRED : LedgerStatus.HOP_GONE_BY;
+        return received == receiver ? LedgerStatus.ALREADY_TRANSFERRED : LedgerStatus.HOP_GONE_BY;
     }
 
     /** Number of the hop by which a coin left its holder at a hop gone by. */
     long hopAfter(int coin, int hop) {
         long newest = state.coins.newest(coin);
-        int steps = Coins.position(newest) - hop - 1;
+        int steps = state.position(coin) - hop - 1;
         state.work.spend((long) HOP_STEPS * (steps + 1));
         long found = Coins.hop(newest);
         for (int step = 0; step < steps; step++) {
+            state.work.spend(state.hops.archiveSteps(found));
             found = state.hops.previous(found);
         }
+        // callers read this hop and the one before
+        state.work.spend(state.hops.archiveSteps(found));
+        state.work.spend(state.hops.archiveSteps(state.hops.previous(found)));
         return found;
     }
 }

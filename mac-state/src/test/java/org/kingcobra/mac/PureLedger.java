@@ -117,6 +117,7 @@ final class PureLedger {
         } catch (MalformedStateException e) {
             throw new AssertionError("a snapshot of our own must restore", e);
         }
+        copy.journal.archive().keepIn(journal.archive().store());
         copy.sequence = sequence;
         copy.nowMicros = nowMicros;
         return copy;

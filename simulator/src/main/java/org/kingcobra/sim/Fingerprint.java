@@ -221,6 +221,16 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     }
 
     @Override
+    public void askFile(TransferMessage.AskFile message) {
+        mix(40).mix(message.root());
+    }
+
+    @Override
+    public void foundFile(TransferMessage.FoundFile message) {
+        mix(41).mix(message.root()).mix(message.bytes());
+    }
+
+    @Override
     public void gone(TransferMessage.Gone message) {
         mix(23).mix(message.sequence());
     }

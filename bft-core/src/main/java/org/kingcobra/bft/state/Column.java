@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +49,6 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     abstract long element(int index);
 
-    abstract void gather(int[] indexes, int count, long[] to, int at);
-
     abstract void setElement(int index, long value);
 
     abstract void write(int first, int count, ByteBuffer to);
@@ -82,19 +81,25 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
         pages.overwriting(index, oldValue);
     }
 
-    /** To be called before the elements at the first so many indexes change. */
-    final void changing(int[] indexes, int count) {
-        int at = reserve(count);
-        checkIndexes(indexes, count);
-        System.arraycopy(indexes, 0, overwrittenIndexes, at, count);
-        gather(indexes, count, overwrittenValues, at);
-        overwrittenSize += count;
+    /** To be called before the first so many pairs change. Pair i is elements 2i and 2i + 1. */
+    final void changingPairs(int[] pairs, int count, long[] elements) {
+        int at = reserve(2 * count);
+        checkPairs(pairs, count);
+        for (int i = 0; i < count; i++) {
+            int index = 2 * pairs[i];
+            overwrittenIndexes[at + 2 * i] = index;
+            overwrittenIndexes[at + 2 * i + 1] = index + 1;
+            overwrittenValues[at + 2 * i] = elements[index];
+            overwrittenValues[at + 2 * i + 1] = elements[index + 1];
+        }
+        overwrittenSize += 2 * count;
         pages.overwriting(overwrittenIndexes, overwrittenValues, at, overwrittenSize);
     }
 
-    final void checkIndexes(int[] indexes, int count) {
+    final void checkPairs(int[] pairs, int count) {
+        int all = size / 2;
         for (int i = 0; i < count; i++) {
-            checkIndex(indexes[i]);
+            Objects.checkIndex(pairs[i], all);
         }
     }
 

@@ -34,6 +34,9 @@ final class ColumnPages {
     /** The newest version of each page, while it depends on the column. */
     private @Nullable Version[] versions = {};
 
+    /** How many of these there are. */
+    private int attached;
+
     private byte[] scratch = EMPTY;
 
     ColumnPages(Column column, int elementBytes, int pageBytes) {
@@ -53,6 +56,9 @@ final class ColumnPages {
     }
 
     void overwriting(int[] indexes, long[] oldValues, int from, int to) {
+        if (attached == 0) {
+            return;
+        }
         for (int i = from; i < to; i++) {
             overwriting(indexes[i], oldValues[i]);
         }
@@ -91,6 +97,7 @@ final class ColumnPages {
         } else if (last != null) {
             last.newer = next;
         }
+        attached += versions[page] == null ? 1 : 0;
         versions[page] = next;
         return next;
     }
@@ -145,6 +152,7 @@ final class ColumnPages {
             undo = EMPTY;
             undoBytes = 0;
             versions[page] = null;
+            attached--;
         }
 
         private byte[] read(byte[] to, int bytes) {

@@ -19,38 +19,10 @@ public final class IntColumn extends Column {
         return elements[index];
     }
 
-    /** The first place of a value from an index up to another; the latter if it is nowhere between. Costs 0.4 ns for each passed. */
-    public int find(int value, int from, int to) {
-        if (from < 0 || to > size() || from > to) {
-            throw new IndexOutOfBoundsException("expected elements below " + size() + ", got " + from + " to " + to);
-        }
-        int index = from;
-        while (index < to && elements[index] != value) {
-            index++;
-        }
-        return index;
-    }
-
     public void set(int index, int value) {
         checkIndex(index);
         changing(index, elements[index]);
         elements[index] = value;
-    }
-
-    /** Reads the elements at the first so many indexes. Much faster than one by one where they are not in the cache. */
-    public void getAll(int[] indexes, int count, int[] to) {
-        checkIndexes(indexes, count);
-        for (int i = 0; i < count; i++) {
-            to[i] = elements[indexes[i]];
-        }
-    }
-
-    /** Writes the elements at the first so many indexes, in order. */
-    public void setAll(int[] indexes, int count, int[] values) {
-        changing(indexes, count);
-        for (int i = 0; i < count; i++) {
-            elements[indexes[i]] = values[i];
-        }
     }
 
     /** Appends one element and returns its index. */
@@ -78,13 +50,6 @@ public final class IntColumn extends Column {
     @Override
     long element(int index) {
         return elements[index];
-    }
-
-    @Override
-    void gather(int[] indexes, int count, long[] to, int at) {
-        for (int i = 0; i < count; i++) {
-            to[at + i] = elements[indexes[i]];
-        }
     }
 
     @Override

@@ -34,6 +34,7 @@ public final class Journal {
     private static final int PAGE_BYTES_MIN = 64;
 
     private final int pageBytes;
+    private final Archive archive;
     private Undoable[] collections = new Undoable[INITIAL_CHANGES];
     private long[] indexes = new long[INITIAL_CHANGES];
     private long[] oldNumbers = new long[INITIAL_CHANGES];
@@ -57,6 +58,12 @@ public final class Journal {
                 PAGE_BYTES,
                 pageBytes);
         this.pageBytes = pageBytes;
+        this.archive = new Archive(pageBytes);
+    }
+
+    /** Where the logs among these collections keep their old blocks. */
+    public Archive archive() {
+        return archive;
     }
 
     /** The size of a page of these collections. */
@@ -84,7 +91,7 @@ public final class Journal {
     }
 
     /** Whether the changes of an epoch can no longer be undone. */
-    boolean isCommitted(long earlierEpoch) {
+    public boolean isCommitted(long earlierEpoch) {
         return earlierEpoch < committedEpoch;
     }
 

@@ -25,19 +25,27 @@ public final class LongColumn extends Column {
         elements[index] = value;
     }
 
-    /** Reads the elements at the first so many indexes. Much faster than one by one where they are not in the cache. */
-    public void getAll(int[] indexes, int count, long[] to) {
-        checkIndexes(indexes, count);
+    /**
+     * Reads the first so many pairs. Pair i is elements 2i and 2i + 1, which share a cache line. This is much faster than
+     * single reads, because the cache misses overlap.
+     */
+    public void getPairs(int[] pairs, int count, long[] firsts, long[] seconds) {
+        checkPairs(pairs, count);
         for (int i = 0; i < count; i++) {
-            to[i] = elements[indexes[i]];
+            firsts[i] = elements[2 * pairs[i]];
+        }
+        for (int i = 0; i < count; i++) {
+            seconds[i] = elements[2 * pairs[i] + 1];
         }
     }
 
-    /** Writes the elements at the first so many indexes, in order. */
-    public void setAll(int[] indexes, int count, long[] values) {
-        changing(indexes, count);
+    /** Writes the first so many pairs, in order. */
+    public void setPairs(int[] pairs, int count, long[] firsts, long[] seconds) {
+        changingPairs(pairs, count, elements);
         for (int i = 0; i < count; i++) {
-            elements[indexes[i]] = values[i];
+            int index = 2 * pairs[i];
+            elements[index] = firsts[i];
+            elements[index + 1] = seconds[i];
         }
     }
 
@@ -66,13 +74,6 @@ public final class LongColumn extends Column {
     @Override
     long element(int index) {
         return elements[index];
-    }
-
-    @Override
-    void gather(int[] indexes, int count, long[] to, int at) {
-        for (int i = 0; i < count; i++) {
-            to[at + i] = elements[indexes[i]];
-        }
     }
 
     @Override

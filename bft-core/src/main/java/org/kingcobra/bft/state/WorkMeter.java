@@ -27,7 +27,7 @@ public final class WorkMeter {
     }
 
     /** Counts work that was done; the next {@link #spend} finds out if it was too much. */
-    void count(long steps) {
+    public void count(long steps) {
         stepsLeft -= steps;
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -141,8 +142,16 @@ class FrozenStateProperties {
             ints.grow(longs.size() - ints.size());
             int[] indexes = random.ints(random.nextInt(1 << random.nextInt(8)), 0, longs.size())
                     .toArray();
-            longs.setAll(indexes, indexes.length, random.longs(indexes.length).toArray());
-            ints.setAll(indexes, indexes.length, random.ints(indexes.length).toArray());
+            int[] pairs = Arrays.stream(indexes)
+                    .map(index -> index / 2)
+                    .filter(pair -> pair < longs.size() / 2)
+                    .toArray();
+            longs.setPairs(
+                    pairs,
+                    pairs.length,
+                    random.longs(pairs.length).toArray(),
+                    random.longs(pairs.length).toArray());
+            Arrays.stream(indexes).forEach(index -> ints.set(index, random.nextInt()));
             for (Column column : List.of(longs, ints)) {
                 ByteBuffer bytes = ByteBuffer.allocate(column.size() * (column == longs ? Long.BYTES : Integer.BYTES));
                 column.write(0, column.size(), bytes);

@@ -18,12 +18,9 @@ public final class CoinRun {
     final int[] indexes = new int[COINS_MAX];
 
     final int[] receivers = new int[COINS_MAX];
-    // of each coin before the run
-    final int[] holders = new int[COINS_MAX];
-    final int[] states = new int[COINS_MAX];
+    // the two numbers of each coin: before the run, and after it once they have moved
+    final long[] states = new long[COINS_MAX];
     final long[] newest = new long[COINS_MAX];
-    /** What {@link #newest} becomes. */
-    final long[] moved = new long[COINS_MAX];
 
     /** A filter that spares most searches for an earlier transfer of the same coin. */
     private final long[] seen = new long[(1 << SEEN_BITS) / Long.SIZE];
@@ -52,7 +49,11 @@ public final class CoinRun {
     }
 
     public int holder(int i) {
-        return holders[i];
+        return (int) states[i] & Coins.HOLDER_MASK;
+    }
+
+    public int position(int i) {
+        return (int) (states[i] >>> Coins.POSITION_SHIFT);
     }
 
     public boolean isFree(int i) {
@@ -60,7 +61,7 @@ public final class CoinRun {
     }
 
     public int denomination(int i) {
-        return states[i] & Coins.DENOMINATION_MASK;
+        return (int) (states[i] >>> Coins.DENOMINATION_SHIFT) & Coins.DENOMINATION_MASK;
     }
 
     public long newest(int i) {

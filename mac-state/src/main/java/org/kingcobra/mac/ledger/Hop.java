@@ -3,7 +3,6 @@ package org.kingcobra.mac.ledger;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 
 /**
  * One step of one coin, as the log of hops keeps it.
@@ -26,30 +25,14 @@ public record Hop(
         int command,
         int element,
         long previous) {
+    /** Moves that one coin can make. Then it is worn out, and is to be replaced by the mint. */
+    public static final int POSITION_MAX = (1 << 24) - 1;
 
     /** Reads the record that a proof carries; says nothing about whether the proof leads to a root. */
     public static Hop of(RecordProof proof) {
-        return decode(proof.index() + 1, proof.record());
-    }
-
-    static Hop decode(long number, ByteString bytes) {
-        checkArgument(bytes.size() == RecordLog.RECORD_BYTES, "expected 32 bytes of a hop, got %s", bytes.size());
-        ByteBuffer words = bytes.asReadOnlyByteBuffer();
-        long coin = words.getLong();
-        long sequence = words.getLong();
-        long place = words.getLong();
-        long link = words.getLong();
-        int kind = HopLink.kind(link);
-        checkArgument(kind < HopLink.KINDS.size(), "expected a kind of hop, got %s", kind);
-        return new Hop(
-                number,
-                coin >>> Integer.SIZE,
-                HopLink.position(link),
-                HopLink.KINDS.get(kind),
-                (int) coin,
-                sequence,
-                (int) (place >>> Integer.SIZE),
-                (int) place,
-                HopLink.previous(link));
+        ByteString bytes = proof.record();
+        checkArgument(
+                bytes.size() == HopHistory.FIELDS * Integer.BYTES, "expected 36 bytes of a hop, got %s", bytes.size());
+        return HopHistory.decode(proof.index() + 1, bytes.asReadOnlyByteBuffer().asIntBuffer()::get);
     }
 }

@@ -3,92 +3,119 @@ package org.kingcobra.mac.ledger;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
- * The form in which a block of records is kept, hashed and sent. Neighbouring hops share most of their bytes, and these
- * are stored once: a coalesced transfer takes about 16 bytes instead of 32.
+ * The form in which a block of records is kept and hashed. Neighbouring hops share most of their bytes, which are stored
+ * once. A coalesced transfer takes about 9 bytes instead of 36.
  *
- * <p>A block is the number of its records (1 byte), then four columns, one for each word of a record. A column is:
+ * <p>A block is the number of its records (1 byte), then one column for each 32-bit field:
  * <ul>
- *   <li>its shape (1 byte): 16 times the low bytes that all words share, plus the width of the bytes that differ;
- *   <li>the first word (8 bytes);
- *   <li>for each record, those bytes of its word XOR the first word.
+ *   <li>its shape (1 byte): 16 times the width of the first value, plus the width of the differences;
+ *   <li>the first value;
+ *   <li>for each further record, its value XOR the first. Values that count up by one have width 8 and take no bytes.
  * </ul>
  *
  * <p>Numbers are little-endian, and widths are as small as possible, so equal records have equal bytes.
  */
 final class PackedBlock {
-    static final int WORDS = 4;
-
-    private static final int HEADER_BYTES = 1 + Long.BYTES;
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final int COUNTING = 8;
+    private static final int WIDTH_MASK = 7;
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private PackedBlock() {}
 
     /** The room that {@link #pack} needs. */
-    static int bytesMax(int records) {
-        return 1 + WORDS * (HEADER_BYTES + records * Long.BYTES);
+    static int bytesMax(int fields) {
+        return 1 + fields * (1 + RecordLog.BLOCK_RECORDS * Integer.BYTES);
     }
 
-    /** Packs the records that start at a word, and returns where the block ends. */
-    static int pack(long[] words, int firstWord, int records, byte[] to, int start) {
-        to[start] = (byte) records;
-        int at = start + 1;
-        for (int column = 0; column < WORDS; column++) {
-            at = packColumn(words, firstWord + column, records, to, at);
+    /** Packs at least one record from an index on, and returns the length of the block. */
+    static int pack(int[][] columns, int from, int records, byte[] to) {
+        to[0] = (byte) records;
+        int at = 1;
+        for (int[] column : columns) {
+            at = packColumn(column, from, from + records, to, at);
         }
         return at;
     }
 
-    private static int packColumn(long[] words, int from, int records, byte[] to, int start) {
-        long first = words[from];
-        long differing = 0;
-        for (int i = 1; i < records; i++) {
-            differing |= words[from + i * WORDS] ^ first;
-        }
-        int shared = differing == 0 ? 0 : Long.numberOfTrailingZeros(differing) / Byte.SIZE;
-        int width = Long.BYTES - Long.numberOfLeadingZeros(differing) / Byte.SIZE - shared;
-        to[start] = (byte) (shared << 4 | width);
-        LONG.set(to, start + 1, first);
-        int at = start + HEADER_BYTES;
-        for (int i = 0; width > 0 && i < records; i++) {
-            LONG.set(to, at, (words[from + i * WORDS] ^ first) >>> (shared * Byte.SIZE));
-            at += width;
-        }
-        return at;
-    }
-
-    static int records(byte[] bytes, int start) {
-        return bytes[start];
-    }
-
-    /** Where the block ends; -1 if the bytes from its start are no block of at most so many records. */
-    static int end(byte[] bytes, int start, int recordsMax) {
-        int records = records(bytes, start);
-        int at = start + 1;
-        for (int column = 0; column < WORDS; column++) {
-            if (records < 1 || records > recordsMax || at >= bytes.length || width(bytes, at) > Long.BYTES) {
-                return -1;
+    private static int packColumn(int[] values, int from, int end, byte[] to, int start) {
+        int first = values[from];
+        int shape = shape(values, from, end);
+        to[start] = (byte) (width(first) << 4 | shape);
+        INT.set(to, start + 1, first);
+        int at = start + 1 + width(first);
+        int width = shape & WIDTH_MASK;
+        if (width > 0) {
+            for (int i = from + 1; i < end; i++) {
+                INT.set(to, at, values[i] ^ first);
+                at += width;
             }
-            at += HEADER_BYTES + records * width(bytes, at);
         }
-        return at <= bytes.length ? at : -1;
+        return at;
     }
 
-    /** One word of one record of the block. */
-    static long word(byte[] bytes, int start, int index, int word) {
-        int at = start + 1;
-        for (int column = 0; column < word; column++) {
-            at += HEADER_BYTES + records(bytes, start) * width(bytes, at);
+    private static int shape(int[] values, int from, int end) {
+        int first = values[from];
+        int span = values[end - 1] - first;
+        if (span == 0 && Arrays.equals(values, from, end - 1, values, from + 1, end)) {
+            return 0;
         }
-        int width = width(bytes, at);
-        long first = (long) LONG.get(bytes, at + 1);
-        // the 8 bytes that end with the record's own lie within the column
-        long own = (long) LONG.get(bytes, at + 1 + (index + 1) * width) >>> (Long.SIZE - width * Byte.SIZE);
-        return width == 0 ? first : first ^ (own << ((bytes[at] >> 4) * Byte.SIZE));
+        if (span == end - 1 - from && countsUp(values, from, end)) {
+            return COUNTING;
+        }
+        int differing = 0;
+        for (int i = from; i < end; i++) {
+            differing |= values[i] ^ first;
+        }
+        return width(differing);
     }
 
-    private static int width(byte[] bytes, int column) {
-        return bytes[column] & 0xF;
+    private static boolean countsUp(int[] values, int from, int end) {
+        int offset = values[from] - from;
+        for (int i = from; i < end; i++) {
+            if (values[i] != offset + i) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int width(int value) {
+        return Integer.BYTES - (Integer.numberOfLeadingZeros(value) >> 3);
+    }
+
+    /** Reads a block into columns and returns its records. Any bytes give some records; packing them tells if they were a block. */
+    static int unpack(byte[] block, int[][] columns) {
+        int records = Math.max(1, Math.min(RecordLog.BLOCK_RECORDS, number(block, 0, 1)));
+        for (int i = 0; i < records; i++) {
+            read(block, i, columns, i);
+        }
+        return records;
+    }
+
+    /** Reads one record of a block into a row of columns. */
+    static void read(byte[] block, int index, int[][] columns, int row) {
+        int further = Math.max(0, number(block, 0, 1) - 1);
+        int at = 1;
+        for (int[] column : columns) {
+            int shape = number(block, at, 1);
+            int first = number(block, at + 1, shape >> 4);
+            int width = shape & WIDTH_MASK;
+            at += 1 + (shape >> 4);
+            column[row] = index == 0 || (shape & COUNTING) != 0
+                    ? first + index
+                    : first ^ number(block, at + (index - 1) * width, width);
+            at += further * width;
+        }
+    }
+
+    private static int number(byte[] block, int start, int width) {
+        int number = 0;
+        for (int at = Math.min(block.length, start + width) - 1; at >= start; at--) {
+            number = number << Byte.SIZE | Byte.toUnsignedInt(block[at]);
+        }
+        return number;
     }
 }

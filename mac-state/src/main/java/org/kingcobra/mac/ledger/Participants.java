@@ -2,8 +2,6 @@ package org.kingcobra.mac.ledger;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +10,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 import org.kingcobra.bft.state.StateSpace;
@@ -24,7 +23,7 @@ public final class Participants {
     /** Name of the collection whose root proofs of participants lead to. */
     public static final String COLLECTION = "participants";
 
-    private static final int WORDS = ClientId.BYTES / Long.BYTES;
+    private static final int FIELDS = ClientId.BYTES / Integer.BYTES;
 
     private final Journal journal;
     private final Directory directory;
@@ -33,13 +32,13 @@ public final class Participants {
 
     public Participants(StateSpace state) {
         journal = state.journal();
-        directory = state.add(COLLECTION, new Directory(new RecordLog(journal)));
+        directory = state.add(COLLECTION, new Directory(new RecordLog(journal, MerkleLog.resident(journal), FIELDS)));
         balances = state.longs("balances");
         escrowed = state.longs("balances.escrowed");
     }
 
     public int size() {
-        return directory.log.size();
+        return (int) directory.log.size();
     }
 
     public boolean isFull() {
@@ -58,8 +57,9 @@ public final class Participants {
             return known;
         }
         check(!isFull(), "participant %s of %s", size(), PARTICIPANTS_MAX);
-        ByteBuffer key = id.key().asReadOnlyByteBuffer();
-        int number = directory.log.append(key.getLong(), key.getLong(), key.getLong(), key.getLong()) + 1;
+        int[] key = new int[FIELDS];
+        id.key().asReadOnlyByteBuffer().asIntBuffer().get(key);
+        int number = (int) directory.log.append(key) + 1;
         directory.numbers.add(id);
         journal.record(directory, number, 0);
         balances.add(0);
@@ -116,11 +116,7 @@ public final class Participants {
         }
 
         ClientId id(int number) {
-            ByteBuffer key = ByteBuffer.allocate(ClientId.BYTES);
-            for (int word = 0; word < WORDS; word++) {
-                key.putLong(log.word(number - 1, word));
-            }
-            return new ClientId(ByteString.copyFrom(key.flip()));
+            return new ClientId(log.records(number - 1, 1));
         }
 
         /** Takes a registration back; the log, which took it first, gives it up after this. */

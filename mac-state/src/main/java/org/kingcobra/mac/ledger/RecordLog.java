@@ -1,7 +1,6 @@
 package org.kingcobra.mac.ledger;
 
 import static org.kingcobra.bft.model.Invariants.check;
-import static org.kingcobra.mac.ledger.PackedBlock.WORDS;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -14,237 +13,195 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.MerkleHashing;
+import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 
 /**
- * Records of 32 bytes, only ever appended, each with a proof that it is there. Blocks of records are the leaves of a
- * Merkle mountain range. The newest records are plain words. Older ones are sealed into immutable pages of
- * {@link PackedBlock}s, which checkpoints share without a copy.
+ * Records of a few 32-bit fields, only ever appended, each with a proof that it is there. Full blocks of records are
+ * packed, and are the leaves of a {@link MerkleLog}.
  */
 final class RecordLog implements ReplicatedCollection, Journal.Undoable {
-    static final int RECORD_BYTES = WORDS * Long.BYTES;
-    /** Records a leaf: a proof carries 1 KiB of neighbours. */
+    /** Records a leaf: a proof carries about 1 KiB of neighbours. */
     static final int BLOCK_RECORDS = 32;
-    /** Records that one log can hold in memory. */
-    static final int RECORDS_MAX = 1 << 29;
-
-    /** The packed blocks of one page. Block i lies between borders i and i + 1. */
-    @SuppressWarnings("ArrayRecordComponent") // private, never compared, and read in place
-    private record Sealed(byte[] bytes, int[] borders, Page page) {
-        long word(int index, int word) {
-            return PackedBlock.word(bytes, borders[index / BLOCK_RECORDS], index % BLOCK_RECORDS, word);
-        }
-    }
 
     private final Journal journal;
-    private final MerkleMountainRange tree = new MerkleMountainRange();
-    private final ProofHashing hashing = new ProofHashing();
-    private final int pageRecords;
-    private final List<Sealed> sealed = new ArrayList<>();
-    /**
-     * A ring with the records after the sealed ones. It holds two pages, so that refused commands cannot make the log
-     * seal and unseal one page again and again.
-     */
-    private long[] open = new long[BLOCK_RECORDS * WORDS];
+    private final MerkleLog blocks;
+    private final MerkleHashing hashing = new MerkleHashing();
+    private final byte[] packed;
 
-    private byte[] scratch = {};
-    private int sealedRecords;
-    private int size;
+    /** The records after the last full block, as one column for each field. */
+    private final int[][] tail;
+
+    private int tailRecords;
     private long journaledEpoch = -1;
 
-    RecordLog(Journal journal) {
+    // the block and the record that were read last
+    private byte[] cachedBlock = {};
+    private final int[][] cachedRecord;
+    private long cachedIndex = -1;
+
+    RecordLog(Journal journal, MerkleLog blocks, int fields) {
         this.journal = journal;
-        this.pageRecords = Math.max(BLOCK_RECORDS, journal.pageBytes() / RECORD_BYTES);
+        this.blocks = blocks;
+        packed = new byte[PackedBlock.bytesMax(fields)];
+        tail = new int[fields][BLOCK_RECORDS];
+        cachedRecord = new int[fields][1];
     }
 
-    int size() {
-        return size;
+    long size() {
+        return blocks.size() * BLOCK_RECORDS + tailRecords;
+    }
+
+    boolean isArchived(long index) {
+        return index / BLOCK_RECORDS < blocks.firstResident();
     }
 
     /** Appends one record and returns its index. */
-    int append(long first, long second, long third, long fourth) {
+    long append(int... fields) {
         journalRecords(1);
-        int at = nextPlace();
-        open[at] = first;
-        open[at + 1] = second;
-        open[at + 2] = third;
-        open[at + 3] = fourth;
-        return size++;
+        for (int field = 0; field < tail.length; field++) {
+            tail[field][tailRecords] = fields[field];
+        }
+        growTail(1);
+        return size() - 1;
     }
 
-    /** Appends the first so many records of four words each, and returns the index of the first. */
-    int appendAll(long[] words, int count) {
+    /** Appends the first so many records of these columns, and returns the index of the first. */
+    long appendAll(int[][] columns, int count) {
         journalRecords(count);
-        int first = size;
-        while (size < first + count) {
-            int at = nextPlace();
-            int records = Math.min(first + count - size, BLOCK_RECORDS - size % BLOCK_RECORDS);
-            System.arraycopy(words, (size - first) * WORDS, open, at, records * WORDS);
-            size += records;
+        int from = 0;
+        while (from < count) {
+            int records = Math.min(count - from, BLOCK_RECORDS - tailRecords);
+            if (records == BLOCK_RECORDS) {
+                seal(columns, from);
+            } else {
+                for (int field = 0; field < tail.length; field++) {
+                    System.arraycopy(columns[field], from, tail[field], tailRecords, records);
+                }
+                growTail(records);
+            }
+            from += records;
         }
-        return first;
+        return size() - count;
+    }
+
+    private void growTail(int records) {
+        tailRecords += records;
+        if (tailRecords == BLOCK_RECORDS) {
+            seal(tail, 0);
+            tailRecords = 0;
+        }
+    }
+
+    private void seal(int[][] columns, int from) {
+        blocks.append(packed, PackedBlock.pack(columns, from, BLOCK_RECORDS, packed));
     }
 
     private void journalRecords(int count) {
         boolean isFirst = journaledEpoch != journal.epoch();
         if (isFirst) {
-            journal.record(this, -1, size);
+            if (journal.isCommitted(journaledEpoch)) {
+                blocks.commit();
+            }
+            journal.record(this, -1, size());
             journaledEpoch = journal.epoch();
         }
         journal.countNumbers(isFirst ? count - 1 : count);
     }
 
-    private int nextPlace() {
-        check(size < RECORDS_MAX, "a log is full at %s records of %s", size, RECORDS_MAX);
-        if ((size - sealedRecords) * WORDS == open.length) {
-            makeRoom();
+    int field(long index, int field) {
+        check(index >= 0 && index < size(), "record %s of %s", index, size());
+        long block = index / BLOCK_RECORDS;
+        int row = (int) (index % BLOCK_RECORDS);
+        if (block == blocks.size()) {
+            return tail[field][row];
         }
-        return place(size);
-    }
-
-    private int place(int index) {
-        return (index * WORDS) & (open.length - 1);
-    }
-
-    private void makeRoom() {
-        if (open.length < 2 * pageRecords * WORDS) {
-            open = Arrays.copyOf(open, 2 * open.length);
-            return;
-        }
-        Sealed page = pack(sealedRecords);
-        int[] borders = page.borders();
-        for (int block = tree.leaves() - sealedRecords / BLOCK_RECORDS; block + 1 < borders.length; block++) {
-            tree.append(hashing.leaf(page.bytes(), borders[block], borders[block + 1]));
-        }
-        sealed.add(page);
-        sealedRecords += pageRecords;
-    }
-
-    /** The page that starts at an open record. */
-    private Sealed pack(int first) {
-        int blocks = (Math.min(pageRecords, size - first) + BLOCK_RECORDS - 1) / BLOCK_RECORDS;
-        if (scratch.length < blocks * PackedBlock.bytesMax(BLOCK_RECORDS)) {
-            scratch = new byte[blocks * PackedBlock.bytesMax(BLOCK_RECORDS)];
-        }
-        int[] borders = new int[blocks + 1];
-        for (int block = 0; block < blocks; block++) {
-            int index = first + block * BLOCK_RECORDS;
-            borders[block + 1] = PackedBlock.pack(
-                    open, place(index), Math.min(BLOCK_RECORDS, size - index), scratch, borders[block]);
-        }
-        byte[] bytes = Arrays.copyOf(scratch, borders[blocks]);
-        return new Sealed(bytes, borders, Page.of(UnsafeByteOperations.unsafeWrap(bytes)));
-    }
-
-    /** One of the four words of a record. */
-    long word(int index, int word) {
-        check(index >= 0 && index < size, "record %s of %s", index, size);
-        return index >= sealedRecords
-                ? open[place(index) + word]
-                : sealed.get(index / pageRecords).word(index % pageRecords, word);
-    }
-
-    @Override
-    public void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
-        truncate((int) oldNumber);
-    }
-
-    private void truncate(int newSize) {
-        if (newSize < sealedRecords) {
-            int first = newSize - newSize % pageRecords;
-            for (int i = 0; i < (newSize - first) * WORDS; i++) {
-                open[place(first) + i] = word(first + i / WORDS, i % WORDS);
+        if (index != cachedIndex) {
+            if (block != Math.floorDiv(cachedIndex, BLOCK_RECORDS)) {
+                cachedBlock = blocks.block(block);
             }
-            sealed.subList(first / pageRecords, sealed.size()).clear();
-            sealedRecords = first;
+            PackedBlock.read(cachedBlock, row, cachedRecord, 0);
+            cachedIndex = index;
         }
-        size = newSize;
-        tree.truncate(Math.min(tree.leaves(), size / BLOCK_RECORDS));
+        return cachedRecord[field][0];
     }
 
-    @Override
-    public Digest root() {
-        hashFullBlocks();
-        return hashing.root(size, tree.peaks(), tail());
-    }
-
-    RecordProof proof(int index) {
-        check(index >= 0 && index < size, "record %s of %s", index, size);
-        hashFullBlocks();
-        int block = index / BLOCK_RECORDS;
-        List<Digest> path = block < tree.leaves() ? tree.path(block) : List.of();
-        return new RecordProof(index, size, records(block * BLOCK_RECORDS), path, tree.peaks(), tail());
-    }
-
-    private void hashFullBlocks() {
-        for (int block = tree.leaves(); block < size / BLOCK_RECORDS; block++) {
-            tree.append(hashing.leaf(open, place(block * BLOCK_RECORDS), BLOCK_RECORDS));
-        }
-    }
-
-    private Digest tail() {
-        int records = size % BLOCK_RECORDS;
-        return records == 0 ? Digest.ZERO : hashing.leaf(open, place(size - records), records);
-    }
-
-    /** The records of one block, 32 bytes each. */
-    private ByteString records(int first) {
-        ByteBuffer bytes = ByteBuffer.allocate(Math.min(BLOCK_RECORDS, size - first) * RECORD_BYTES);
-        for (int i = 0; bytes.hasRemaining(); i++) {
-            bytes.putLong(word(first + i / WORDS, i % WORDS));
+    /** So many records, field by field, big-endian. */
+    ByteString records(long first, int count) {
+        ByteBuffer bytes = ByteBuffer.allocate(count * tail.length * Integer.BYTES);
+        for (long index = first; index < first + count; index++) {
+            for (int field = 0; field < tail.length; field++) {
+                bytes.putInt(field(index, field));
+            }
         }
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 
     @Override
-    public List<Page> pages() {
-        List<Page> pages = new ArrayList<>(sealed.size() + 2);
-        sealed.forEach(page -> pages.add(page.page()));
-        for (int first = sealedRecords; first < size; first += pageRecords) {
-            pages.add(pack(first).page());
+    public void undo(long index, long oldSize, @Nullable Object key, @Nullable Object oldValue) {
+        long block = oldSize / BLOCK_RECORDS;
+        if (block < blocks.size()) {
+            PackedBlock.unpack(blocks.block(block), tail);
+            blocks.truncate(block);
+            cachedIndex = -1;
         }
-        return pages;
+        tailRecords = (int) (oldSize % BLOCK_RECORDS);
     }
 
     /** The root that proofs lead to. */
     @Override
     public Optional<Digest> ownRoot() {
-        return Optional.of(root());
+        return Optional.of(RecordProof.root(size(), blocks.peaks(), tailLeaf()));
+    }
+
+    RecordProof proof(long index) {
+        check(index >= 0 && index < size(), "record %s of %s", index, size());
+        long block = index / BLOCK_RECORDS;
+        boolean isFull = block < blocks.size();
+        ByteString records = records(block * BLOCK_RECORDS, isFull ? BLOCK_RECORDS : tailRecords);
+        return new RecordProof(
+                index, size(), records, isFull ? blocks.path(block) : List.of(), blocks.peaks(), tailLeaf());
+    }
+
+    private Digest tailLeaf() {
+        return tailRecords == 0 ? Digest.ZERO : hashing.leaf(packed, packTail());
+    }
+
+    private int packTail() {
+        return tailRecords == 0 ? 0 : PackedBlock.pack(tail, 0, tailRecords, packed);
+    }
+
+    /** Those of the full blocks, then the tail. To be called between commands. */
+    @Override
+    public List<Page> pages() {
+        List<Page> pages = new ArrayList<>(blocks.pages());
+        if (size() > 0) {
+            pages.add(Page.of(ByteString.copyFrom(packed, 0, packTail())));
+        }
+        return pages;
     }
 
     @Override
-    public void restore(List<Page> given) throws MalformedStateException {
-        truncate(0);
-        for (Page page : given) {
-            int first = size;
-            ByteString bytes = page.bytes();
-            unpack(bytes.toByteArray());
-            if (first % pageRecords != 0
-                    || size == first
-                    || !pack(first).page().bytes().equals(bytes)) {
-                throw new MalformedStateException("expected pages of " + pageRecords
-                        + " records in their shortest form, got another at record " + first);
-            }
+    public void restore(List<Page> pages) throws MalformedStateException {
+        cachedIndex = -1;
+        blocks.restore(pages.subList(0, Math.max(0, pages.size() - 1)));
+        for (long block = blocks.firstResident(); block < blocks.size(); block++) {
+            restoreTail(blocks.block(block), true);
         }
+        restoreTail(
+                pages.isEmpty()
+                        ? new byte[0]
+                        : pages.get(pages.size() - 1).bytes().toByteArray(),
+                false);
     }
 
-    private void unpack(byte[] page) throws MalformedStateException {
-        int sizeMax = Math.min(RECORDS_MAX, size + pageRecords);
-        int start = 0;
-        while (start < page.length) {
-            int end = PackedBlock.end(page, start, Math.min(BLOCK_RECORDS, sizeMax - size));
-            if (end < 0) {
-                throw new MalformedStateException("expected a block of records at record " + size);
-            }
-            for (int i = 0; i < PackedBlock.records(page, start); i++) {
-                int at = nextPlace();
-                for (int word = 0; word < WORDS; word++) {
-                    open[at + word] = PackedBlock.word(page, start, i, word);
-                }
-                size++;
-            }
-            start = end;
+    private void restoreTail(byte[] block, boolean isFull) throws MalformedStateException {
+        tailRecords = block.length == 0 ? 0 : PackedBlock.unpack(block, tail);
+        if (isFull != (tailRecords == BLOCK_RECORDS) || !Arrays.equals(block, 0, block.length, packed, 0, packTail())) {
+            throw new MalformedStateException(
+                    "expected blocks of " + BLOCK_RECORDS + " records in their shortest form");
         }
     }
 }

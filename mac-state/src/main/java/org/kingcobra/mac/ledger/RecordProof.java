@@ -2,11 +2,12 @@ package org.kingcobra.mac.ledger;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.mac.ledger.RecordLog.BLOCK_RECORDS;
-import static org.kingcobra.mac.ledger.RecordLog.RECORD_BYTES;
 
 import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.MerkleHashing;
 
 /**
  * That a log of {@code count} records with a certain root holds a certain record at {@code index}. Checked by arithmetic alone,
@@ -19,37 +20,67 @@ import org.kingcobra.bft.model.Digest;
  */
 public record RecordProof(
         long index, long count, ByteString block, List<Digest> path, List<Digest> peaks, Digest tail) {
+    private static final int FIELDS_MAX = 16;
+
+    /** Tells a root from a leaf (0) and an inner node (1). */
+    private static final byte[] ROOT = {2};
+
     public RecordProof {
         path = List.copyOf(path);
         peaks = List.copyOf(peaks);
         checkArgument(index >= 0 && index < count, "expected a record below %s, got %s", count, index);
-        long records = index / BLOCK_RECORDS < count / BLOCK_RECORDS ? BLOCK_RECORDS : count % BLOCK_RECORDS;
-        checkArgument(block.size() == records * RECORD_BYTES, "expected %s records, got %s", records, block.size());
+        int columnBytes = records(index, count) * Integer.BYTES;
+        checkArgument(
+                !block.isEmpty() && block.size() % columnBytes == 0 && block.size() <= FIELDS_MAX * columnBytes,
+                "expected %s records, got %s bytes",
+                records(index, count),
+                block.size());
     }
 
-    /** The record's 32 bytes: to be believed only if they {@link #leadsTo lead to} the root in question. */
+    private static int records(long index, long count) {
+        return index / BLOCK_RECORDS < count / BLOCK_RECORDS ? BLOCK_RECORDS : (int) (count % BLOCK_RECORDS);
+    }
+
+    /** Covers the record count, so that logs of different length never have one root. */
+    static Digest root(long count, List<Digest> peaks, Digest tail) {
+        Digest.Hasher hasher = Digest.hasher().add(ROOT).add(count);
+        peaks.forEach(hasher::add);
+        return hasher.add(tail).digest();
+    }
+
+    /** The record's bytes: to be believed only if they {@link #leadsTo lead to} the root in question. */
     public ByteString record() {
-        int at = (int) (index % BLOCK_RECORDS) * RECORD_BYTES;
-        return block.substring(at, at + RECORD_BYTES);
+        int bytes = block.size() / records(index, count);
+        int at = (int) (index % BLOCK_RECORDS) * bytes;
+        return block.substring(at, at + bytes);
     }
 
     public boolean leadsTo(Digest root) {
-        ProofHashing hashing = new ProofHashing();
-        Digest leaf = hashing.leaf(block);
-        boolean inBlock = block.size() == BLOCK_RECORDS * RECORD_BYTES
+        MerkleHashing hashing = new MerkleHashing();
+        Digest leaf = leaf(hashing);
+        boolean inBlock = records(index, count) == BLOCK_RECORDS
                 ? leadsToPeak(leaf, hashing)
                 : path.isEmpty() && tail.equals(leaf);
-        return inBlock && hashing.root(count, peaks, tail).equals(root);
+        return inBlock && root(count, peaks, tail).equals(root);
     }
 
-    private boolean leadsToPeak(Digest leaf, ProofHashing hashing) {
-        long leaves = count / BLOCK_RECORDS;
-        Digest node = leaf;
-        long place = index / BLOCK_RECORDS;
-        for (Digest sibling : path) {
-            node = (place & 1) == 0 ? hashing.node(node, sibling) : hashing.node(sibling, node);
-            place >>= 1;
+    private Digest leaf(MerkleHashing hashing) {
+        int records = records(index, count);
+        int[][] columns = new int[block.size() / records / Integer.BYTES][records];
+        ByteBuffer fields = block.asReadOnlyByteBuffer();
+        for (int i = 0; i < records; i++) {
+            for (int[] column : columns) {
+                column[i] = fields.getInt();
+            }
         }
+        byte[] packed = new byte[PackedBlock.bytesMax(columns.length)];
+        return hashing.leaf(packed, PackedBlock.pack(columns, 0, records, packed));
+    }
+
+    private boolean leadsToPeak(Digest leaf, MerkleHashing hashing) {
+        long leaves = count / BLOCK_RECORDS;
+        Digest node = hashing.climb(leaf, index / BLOCK_RECORDS, path);
+        long place = (index / BLOCK_RECORDS) >> path.size();
         long row = path.size() < Long.SIZE ? leaves >> path.size() : 0;
         // a peak is the last node of an odd row, and comes after those of larger trees
         boolean isPeak = (row & 1) == 1 && place == row - 1;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.primitives.Longs;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +18,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 
 class RecordLogProperties {
@@ -27,7 +28,7 @@ class RecordLogProperties {
         int index = Math.floorMod(place, size);
         RecordProof proof = log.proof(index);
         assertTrue(proof.leadsTo(log.root()));
-        assertEquals(index, proof.record().asReadOnlyByteBuffer().getLong());
+        assertEquals(index, proof.record().asReadOnlyByteBuffer().getInt());
         int other = Math.floorMod(index + RecordLog.BLOCK_RECORDS, size);
         boolean sameBlock = other / RecordLog.BLOCK_RECORDS == index / RecordLog.BLOCK_RECORDS;
         // an index in another block does not fit the block that the proof carries
@@ -56,7 +57,7 @@ class RecordLogProperties {
     void undoingLeavesNoTrace(
             @ForAll @IntRange(min = 0, max = 300) int kept, @ForAll @IntRange(min = 1, max = 300) int undone) {
         Journal journal = new Journal();
-        RecordLog log = new RecordLog(journal);
+        RecordLog log = empty(journal);
         append(log, 0, kept);
         journal.commit();
         Digest before = log.root();
@@ -83,10 +84,11 @@ class RecordLogProperties {
     @Example
     void pagesThatAreNoRecordsAreRefused() {
         RecordLog log = filled(0);
-        ByteString whole = filled(2_048).pages().get(0).bytes();
-        List<Page> gap = List.of(filled(2_016).pages().get(0), Page.of(whole));
+        List<Page> good = filled(2_050).pages();
+        List<Page> gap = List.of(good.get(0), filled(2_016).pages().get(1), good.get(1), good.get(2));
+        List<Page> cut = List.of(good.get(0), Page.of(good.get(1).bytes().substring(1)), good.get(2));
         assertThrows(MalformedStateException.class, () -> log.restore(gap));
-        assertThrows(MalformedStateException.class, () -> log.restore(List.of(Page.of(whole.substring(1)))));
+        assertThrows(MalformedStateException.class, () -> log.restore(cut));
     }
 
     @Example
@@ -98,47 +100,54 @@ class RecordLogProperties {
         assertEquals(200, roots.stream().distinct().count());
     }
 
-    /** With small pages, so that they are sealed, and unsealed by an undo. */
+    /** With small pages, so that tiles are archived, and reopened by an undo. */
     @Property(tries = 100)
     void wordsOfAnyWidthSurvivePackingUndoingAndRestoring(@ForAll long seed) throws MalformedStateException {
         Random random = new Random(seed);
         Journal journal = new Journal(2_048);
-        RecordLog log = new RecordLog(journal);
-        List<Long> expected = new ArrayList<>();
+        RecordLog log = empty(journal);
+        List<Integer> expected = new ArrayList<>();
         for (int command = 0; command < 8; command++) {
-            long mask = -1L >>> random.nextInt(64) << random.nextInt(64);
-            long[] words = random.longs(4L + 4L * random.nextInt(300))
-                    .map(word -> (word & mask) ^ seed)
+            int mask = -1 >>> random.nextInt(32) << random.nextInt(32);
+            int count = 1 + random.nextInt(300);
+            int[] words = random.ints(4L * count)
+                    .map(word -> (word & mask) ^ (int) seed)
                     .toArray();
-            log.appendAll(words, words.length / 4);
+            int[][] columns = new int[4][count];
+            for (int i = 0; i < words.length; i++) {
+                columns[i % 4][i / 4] = words[i];
+            }
+            log.appendAll(columns, count);
             if (random.nextBoolean()) {
-                assertTrue(log.proof(random.nextInt(log.size())).leadsTo(log.root()));
+                assertTrue(log.proof(random.nextLong(log.size())).leadsTo(log.root()));
             }
             if (random.nextBoolean()) {
                 journal.undoTo(0);
             } else {
-                expected.addAll(Longs.asList(words));
+                expected.addAll(Ints.asList(words));
             }
             journal.commit();
         }
-        RecordLog copy = new RecordLog(journal);
+        RecordLog copy = empty(journal);
         copy.restore(log.pages());
         assertEquals(log.root(), copy.root());
         assertEquals(
                 expected,
-                IntStream.range(0, 4 * copy.size())
-                        .mapToObj(i -> copy.word(i / 4, i % 4))
+                IntStream.range(0, 4 * (int) copy.size())
+                        .mapToObj(i -> copy.field(i / 4, i % 4))
                         .toList());
     }
 
     @Property(tries = 500)
     void aDamagedPageIsRefusedOrIsAnotherLog(
             @ForAll @IntRange(max = 999) int place, @ForAll @IntRange(min = 1, max = 255) int flipped) {
-        byte[] bytes = filled(34).pages().get(0).bytes().toByteArray();
+        List<Page> pages = new ArrayList<>(filled(34).pages());
+        byte[] bytes = pages.get(place % 3).bytes().toByteArray();
         bytes[place % bytes.length] ^= (byte) flipped;
         RecordLog log = filled(0);
         try {
-            log.restore(List.of(Page.of(ByteString.copyFrom(bytes))));
+            pages.set(place % 3, Page.of(ByteString.copyFrom(bytes)));
+            log.restore(pages);
             assertNotEquals(filled(34).root(), log.root());
         } catch (MalformedStateException e) {
             assertTrue(String.valueOf(e.getMessage()).startsWith("expected "));
@@ -146,14 +155,18 @@ class RecordLogProperties {
     }
 
     private static RecordLog filled(int size) {
-        RecordLog log = new RecordLog(new Journal());
+        RecordLog log = empty(new Journal());
         append(log, 0, size);
         return log;
     }
 
     private static void append(RecordLog log, int from, int to) {
         for (int i = from; i < to; i++) {
-            log.append(i, ~i, i * 31L, 7);
+            log.append(i, ~i, i * 31, 7);
         }
+    }
+
+    private static RecordLog empty(Journal journal) {
+        return new RecordLog(journal, MerkleLog.archived(journal), 4);
     }
 }

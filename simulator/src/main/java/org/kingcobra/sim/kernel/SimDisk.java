@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.state.ArchiveStore;
 
 /**
  * One replica's disk. What is written is safe when a sync that was asked for later is confirmed, some virtual time after it was
@@ -74,6 +75,11 @@ public final class SimDisk implements Storage {
     private NavigableMap<String, Writes> synced = new TreeMap<>();
     /** When each file was begun, also of those that are gone, which a crash may bring back. */
     private final Map<String, Long> begunMicros = new HashMap<>(); // never iterated
+
+    private final TreeMap<String, ByteString> archived = new TreeMap<>();
+
+    /** The archive files that no sync has covered, each with the number of the first sync that will. */
+    private final TreeMap<String, Long> archivedBefore = new TreeMap<>();
 
     private final List<Kind> kinds = new ArrayList<>();
     private long failures;
@@ -139,6 +145,28 @@ public final class SimDisk implements Storage {
         return written.getOrDefault(file, Writes.NONE).bytes();
     }
 
+    @Override
+    public Outcome archive(String file, ByteString bytes) {
+        if (!takesWrites()) {
+            return full ? Outcome.NO_SPACE : Outcome.FAILED;
+        }
+        if (!archived.containsKey(file)) {
+            archivedBefore.put(file, asked);
+        }
+        archived.put(file, bytes);
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public ByteString readArchived(String file, int offset, int length) {
+        return ArchiveStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+    }
+
+    @Override
+    public void quarantine(String file) {
+        archived.remove(file);
+    }
+
     /** Makes safe what was written so far, and says so later; never, if there is a crash before. A failing disk is asked again. */
     public void sync(Runnable confirmed) {
         Content content = new Content(run, asked++, new TreeMap<>(written));
@@ -159,6 +187,7 @@ public final class SimDisk implements Storage {
         if (content.number >= syncedNext) { // else a later one, which holds all of this, was faster
             syncedNext = content.number + 1;
             synced = content.files;
+            archivedBefore.values().removeIf(sync -> sync < syncedNext);
         }
         confirmed.run();
     }
@@ -249,6 +278,7 @@ public final class SimDisk implements Storage {
     public void crash() {
         run++;
         written = new TreeMap<>(synced);
+        archived.keySet().removeAll(archivedBefore.keySet());
         foundAllSynced = true;
     }
 
@@ -306,18 +336,25 @@ public final class SimDisk implements Storage {
                 .concat(bytes.substring(to));
     }
 
-    /** The process dies, and one bit of what was synced is another. */
+    /** The process dies, and one bit flips in what was synced, and one in the archive. */
     public void rot() {
         crash();
         List<String> files =
                 written.keySet().stream().filter(file -> !read(file).isEmpty()).toList();
         if (!files.isEmpty()) {
             String file = random.pick(files);
-            byte[] bytes = read(file).toByteArray();
-            bytes[random.below(bytes.length)] ^= (byte) (1 << random.below(Byte.SIZE));
-            written.put(file, Writes.of(ByteString.copyFrom(bytes)));
+            written.put(file, Writes.of(flipped(read(file))));
+        }
+        if (!archived.isEmpty()) {
+            archived.computeIfPresent(random.pick(List.copyOf(archived.keySet())), (file, bytes) -> flipped(bytes));
         }
         settle(written);
+    }
+
+    private ByteString flipped(ByteString file) {
+        byte[] bytes = file.toByteArray();
+        bytes[random.below(bytes.length)] ^= (byte) (1 << random.below(Byte.SIZE));
+        return ByteString.copyFrom(bytes);
     }
 
     /** The process dies, and the end of what was confirmed as synced, in each file, was not. */
@@ -334,11 +371,13 @@ public final class SimDisk implements Storage {
     /** The process dies, and everything is gone. */
     public void loseAll() {
         run++;
+        archived.clear();
         settle(new TreeMap<>());
     }
 
     private void settle(NavigableMap<String, Writes> left) {
         written = left;
+        archivedBefore.clear();
         synced = new TreeMap<>(left);
         foundAllSynced = true;
     }

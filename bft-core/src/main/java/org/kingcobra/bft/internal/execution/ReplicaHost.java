@@ -23,6 +23,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -90,8 +91,21 @@ public final class ReplicaHost {
         return Optional.of(parts.state.memberships.get().last()).filter(last -> last.firstSequence() > sequence + 1);
     }
 
-    /** Executes the next batch. */
+    /** The old blocks of its services' logs. A {@link #snapshot} holds only their roots. */
+    public Archive archive() {
+        return parts.journal.archive();
+    }
+
+    /**
+     * Executes the next batch.
+     *
+     * @throws org.kingcobra.bft.state.ArchiveException if a command needed a lost file; this host must then be thrown away
+     */
     public Execution apply(DecidedBatch batch) {
+        return archive().guard(() -> execute(batch));
+    }
+
+    private Execution execute(DecidedBatch batch) {
         check(batch.sequence() == sequence + 1, "batch %s after %s", batch.sequence(), sequence);
         sequence = batch.sequence();
         parts.commands.beginBatch();
@@ -117,7 +131,7 @@ public final class ReplicaHost {
      */
     public Reply read(int tag, ByteString query) {
         parts.journal.work().start(WorkShares.CLIENT_STEPS_MAX);
-        Reply reply = query(tag, query);
+        Reply reply = archive().guard(() -> query(tag, query));
         parts.journal.commit();
         return reply;
     }

@@ -142,6 +142,7 @@ public final class ServiceHarness {
         } catch (MalformedStateException e) {
             throw new AssertionError("a snapshot of our own must restore", e);
         }
+        copy.host.archive().keepIn(host.archive().store());
         copy.operationCounts.putAll(operationCounts);
         check(
                 host.stateRoots().equals(copy.host.stateRoots())

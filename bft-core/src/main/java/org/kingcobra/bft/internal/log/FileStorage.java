@@ -35,6 +35,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private static final int PLENTY = 64;
 
     private final ReplicaFolder folder;
+    private final ArchiveFolder archive;
     private final long bytesMax;
     private final Thread thread;
 
@@ -62,8 +63,9 @@ public final class FileStorage implements Storage, AutoCloseable {
         }
     }
 
-    /** Bytes for the end of a file; none where it is to be deleted. */
-    private record Task(GrowingFile file, Optional<ByteString> bytes, boolean isHint) {}
+    private interface Task {
+        void perform() throws IOException;
+    }
 
     private record Waiting(Runnable synced, Consumer<Throwable> failed) {}
 
@@ -71,6 +73,7 @@ public final class FileStorage implements Storage, AutoCloseable {
 
     private FileStorage(Path name, ReplicaFolder folder, long bytesMax) throws IOException {
         this.folder = folder;
+        this.archive = new ArchiveFolder(name);
         this.bytesMax = bytesMax;
         folder.files().forEach((file, found) -> files.put(file, new Content(found)));
         thread = new Thread(this::run, "kingcobra-log-" + name.getFileName());
@@ -89,7 +92,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     /**
      * As {@link #open(Path)}, with less room.
      *
-     * @param bytesMax of all files together; for what goes beyond there is no space
+     * @param bytesMax of all files together, without the archive; for what goes beyond there is no space
      */
     public static FileStorage open(Path folder, long bytesMax) throws IOException {
         checkArgument(bytesMax > 0, "expected room for at least 1 byte, got %s", bytesMax);
@@ -118,10 +121,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private Outcome append(String file, ByteString bytes, boolean isHint) {
         lock.lock();
         try {
-            while (queuedBytes > QUEUE_BYTES_MAX && takesMore()) {
-                hasWritten.awaitUninterruptibly();
-            }
-            if (!takesMore()) {
+            if (!awaitRoomInQueue()) {
                 return Outcome.FAILED;
             }
             Optional<Content> known = Optional.ofNullable(files.get(file));
@@ -132,15 +132,53 @@ public final class FileStorage implements Storage, AutoCloseable {
             }
             content.end = end;
             files.put(file, content);
-            queue.add(new Task(content.file, Optional.of(bytes), isHint));
-            queuedBytes += bytes.size();
-            if (queuedBytes >= WRITE_BYTES) {
-                hasWork.signal();
-            }
-            return Outcome.WRITTEN;
+            return enqueue(() -> folder.write(content.file, bytes, isHint), bytes);
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean awaitRoomInQueue() {
+        while (queuedBytes > QUEUE_BYTES_MAX && takesMore()) {
+            hasWritten.awaitUninterruptibly();
+        }
+        return takesMore();
+    }
+
+    private Outcome enqueue(Task task, ByteString bytes) {
+        queue.add(task);
+        queuedBytes += bytes.size();
+        if (queuedBytes >= WRITE_BYTES) {
+            hasWork.signal();
+        }
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public Outcome archive(String file, ByteString bytes) {
+        lock.lock();
+        try {
+            if (!awaitRoomInQueue()) {
+                return Outcome.FAILED;
+            }
+            if (!takeRoom(bytes.size())) {
+                return Outcome.NO_SPACE;
+            }
+            archive.queue(file, bytes);
+            return enqueue(() -> archive.write(file, bytes, folder), bytes);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public ByteString readArchived(String file, int offset, int length) {
+        return archive.read(file, offset, length);
+    }
+
+    @Override
+    public void quarantine(String file) {
+        archive.quarantine(file);
     }
 
     private boolean takesMore() {
@@ -162,7 +200,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     /** How much is free, without what is queued: the device does not know of that yet. */
     private long look() {
         long held = 0;
-        long unseen = 0;
+        long unseen = archive.queuedBytes();
         for (Content content : files.values()) {
             held += Math.max(content.end, content.file.allocated());
             unseen += Math.max(0, content.end - content.file.allocated());
@@ -178,8 +216,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     public void delete(String file) {
         lock.lock();
         try {
-            Optional.ofNullable(files.remove(file))
-                    .ifPresent(content -> queue.add(new Task(content.file, Optional.empty(), false)));
+            Optional.ofNullable(files.remove(file)).ifPresent(content -> queue.add(() -> folder.delete(content.file)));
         } finally {
             lock.unlock();
         }
@@ -299,11 +336,7 @@ public final class FileStorage implements Storage, AutoCloseable {
                 folder.makeRoom();
             }
             for (Task task : work.tasks()) {
-                if (task.bytes().isPresent()) {
-                    folder.write(task.file(), task.bytes().get(), task.isHint());
-                } else {
-                    folder.delete(task.file());
-                }
+                task.perform();
             }
             folder.flush();
             if (work.isLast() || !work.syncs().isEmpty()) {
@@ -338,6 +371,7 @@ public final class FileStorage implements Storage, AutoCloseable {
 
     private void end() {
         try (folder) {
+            archive.close();
             for (Content content : files.values()) {
                 content.file.close(failure.isEmpty());
             }

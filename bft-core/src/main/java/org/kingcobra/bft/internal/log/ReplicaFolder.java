@@ -79,7 +79,7 @@ final class ReplicaFolder implements Closeable {
     }
 
     /** With the folders above it, each certainly on disk. */
-    private static void create(Path folder) throws IOException {
+    static void create(Path folder) throws IOException {
         Path above = folder.getParent();
         if (above != null && !Files.isDirectory(folder)) {
             create(above);
@@ -102,7 +102,7 @@ final class ReplicaFolder implements Closeable {
         }
     }
 
-    private static void syncNames(Path folder) throws IOException {
+    static void syncNames(Path folder) throws IOException {
         try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
             names.force(true);
         }
@@ -144,6 +144,21 @@ final class ReplicaFolder implements Closeable {
                 file.beginOver(spares.remove());
             }
         }
+        copy(file, piece);
+    }
+
+    /** Writes, syncs and closes a new file. */
+    void writeWhole(GrowingFile file, ByteString bytes) throws IOException {
+        try {
+            copy(file, bytes);
+            flush();
+            file.sync();
+        } finally {
+            file.close(false);
+        }
+    }
+
+    private void copy(GrowingFile file, ByteString piece) throws IOException {
         if (!buffered.equals(Optional.of(file))) {
             flush();
             buffered = Optional.of(file);
@@ -276,6 +291,9 @@ final class ReplicaFolder implements Closeable {
 
         /** How many zeros would be of use now that it was synced. */
         long wantsAhead() {
+            if (path.getFileName().toString().startsWith(LogFiles.PAGES)) {
+                return 0; // it grows by megabytes, so zeros would double the writes
+            }
             long ahead = Math.min(AHEAD_BYTES_MAX, Math.max(AHEAD_BYTES_MIN, written));
             boolean isOfUse = wasSynced && allocated - written < ahead / 2;
             wasSynced = true;

@@ -14,6 +14,7 @@ import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.state.ArchiveStore;
 
 /**
  * The durable log of one replica (rule 10). Writes go to the storage at once; what they are worth is known when a sync
@@ -28,6 +29,14 @@ public final class ReplicaLog {
     private final SegmentWriter writer;
     private final SnapshotFiles snapshots;
     private final SyncMarks marks;
+    private final ArchiveFiles archive;
+
+    private Optional<SnapshotFiles.Writing> writing = Optional.empty();
+    private long sliceBytes;
+
+    /** The writes up to the last slice of a snapshot. */
+    private long sliceWrites;
+
     /** Where the frames were when a sync began, by the writes that it covers. */
     private final TreeMap<Long, Long> framesAtSync = new TreeMap<>();
 
@@ -56,6 +65,7 @@ public final class ReplicaLog {
         this.writer = new SegmentWriter(storage, settings, found.end());
         this.snapshots = found.snapshots();
         this.marks = new SyncMarks(storage);
+        this.archive = new ArchiveFiles(storage);
         this.isAlive = found.recovered().damage().isComplete();
         deleteUnreadableSnapshots(found.recovered().snapshot());
         found.recovered()
@@ -89,6 +99,11 @@ public final class ReplicaLog {
     public static Opened open(Storage storage, LogSettings settings) {
         Recovery.Result found = new Recovery(storage, settings).read();
         return new Opened(new ReplicaLog(storage, settings, found), found.recovered());
+    }
+
+    /** Where the replica's state keeps its old blocks. */
+    public ArchiveStore archive() {
+        return archive;
     }
 
     /** How many writes there were; what a sync that begins now covers. */
@@ -165,19 +180,66 @@ public final class ReplicaLog {
      * kept, with the records from the older one on.
      */
     public Storage.Outcome checkpoint(Recovered.Snapshot snapshot) {
+        writing.ifPresent(SnapshotFiles.Writing::abandon);
+        writing = Optional.empty();
+        return beginCheckpoint(snapshot, Long.MAX_VALUE);
+    }
+
+    /**
+     * As {@link #checkpoint}, but writes only the first slice, so that votes never wait for a whole snapshot. The snapshot
+     * before is finished first.
+     */
+    public Storage.Outcome beginCheckpoint(Recovered.Snapshot snapshot, long bytesPerSlice) {
         check(isAlive, "a snapshot at %s in a log without an incarnation", snapshot.sequence());
+        finishCheckpoint();
         if (isKept(snapshot.sequence())) {
             return Storage.Outcome.WRITTEN;
         }
-        Storage.Outcome outcome = snapshots.write(snapshot);
-        if (outcome == Storage.Outcome.WRITTEN) {
+        if (!archive.flush()) { // The records are needed until the files that they led to are written.
+            makeRoom();
+            return Storage.Outcome.NO_SPACE;
+        }
+        writing = Optional.of(snapshots.begin(snapshot));
+        sliceBytes = bytesPerSlice;
+        return writeSlice();
+    }
+
+    /** Whether a snapshot is being written, and its last slice is on disk. */
+    public boolean isSliceDue() {
+        return writing.isPresent() && synced >= sliceWrites;
+    }
+
+    /** Writes the next slice, if a snapshot is being written. */
+    public Storage.Outcome writeSlice() {
+        if (writing.isEmpty()) {
+            return Storage.Outcome.WRITTEN;
+        }
+        Recovered.Snapshot snapshot = writing.get().snapshot();
+        Optional<Storage.Outcome> end = writing.get().write(sliceBytes);
+        if (end.isEmpty()) {
+            sliceWrites = ++writes;
+            return Storage.Outcome.WRITTEN;
+        }
+        writing = Optional.empty();
+        if (end.get() == Storage.Outcome.WRITTEN) {
             writes++;
             unsyncedSnapshots.put(snapshot.sequence(), new Unsynced(snapshot.checkpoint(), writes));
-            outcome = cut();
-        } else if (outcome == Storage.Outcome.NO_SPACE) {
+            return cut();
+        } else if (end.get() == Storage.Outcome.NO_SPACE) {
             makeRoom();
         }
-        return outcome;
+        return end.get();
+    }
+
+    /** Whether a slice has not been synced, which the next one waits for. */
+    boolean awaitsSlice() {
+        return writing.isPresent() && synced < sliceWrites;
+    }
+
+    /** Writes all that is left of a snapshot. */
+    public void finishCheckpoint() {
+        sliceBytes = Long.MAX_VALUE;
+        writeSlice();
     }
 
     /**

@@ -5,8 +5,10 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -84,24 +86,18 @@ final class SnapshotFiles {
         return unused.stream().map(file -> LogFiles.name(LogFiles.PAGES, file)).toList();
     }
 
-    /** Writes a snapshot; where there is no room for all of it, none of it stays. */
-    Storage.Outcome write(Recovered.Snapshot snapshot) {
-        Writing writing = new Writing(snapshot);
-        Storage.Outcome outcome = writing.write();
-        if (outcome == Storage.Outcome.WRITTEN) {
-            places = writing.written;
-            uses.put(snapshot.sequence(), ImmutableSortedSet.copyOf(writing.files()));
-            fileBytes.putAll(writing.newFiles);
-            fileBytes.keySet().retainAll(uses.get(snapshot.sequence()));
-        } else {
-            writing.newFiles.keySet().forEach(file -> storage.delete(LogFiles.name(LogFiles.PAGES, file)));
-            storage.delete(name(snapshot.sequence()));
-        }
-        return outcome;
+    /** Begins to write a snapshot. The one before must be finished or abandoned. */
+    Writing begin(Recovered.Snapshot snapshot) {
+        return new Writing(snapshot);
     }
 
-    /** One snapshot that is being written. */
-    private final class Writing {
+    /** One snapshot that is being written, slice by slice. Its head comes last, so a crash leaves only unused pages. */
+    final class Writing {
+        private final ArrayDeque<Page> unwritten = new ArrayDeque<>();
+
+        /** Pages that older files hold. */
+        private final List<Page> shared = new ArrayList<>();
+
         private final Recovered.Snapshot snapshot;
         private final LinkedHashMap<Digest, Place> written;
 
@@ -116,24 +112,53 @@ final class SnapshotFiles {
             this.snapshot = snapshot;
             this.written = Maps.newLinkedHashMapWithExpectedSize(
                     snapshot.state().pages().size());
-        }
-
-        Storage.Outcome write() {
-            List<Page> old = new ArrayList<>();
-            for (Page page : snapshot.state().pages()) {
+            for (Page page : new LinkedHashSet<>(snapshot.state().pages())) {
                 Place place = places.get(page.digest());
-                if (place == null && !written.containsKey(page.digest())) {
-                    Storage.Outcome outcome = append(page);
-                    if (outcome != Storage.Outcome.WRITTEN) {
-                        return outcome;
-                    }
-                } else if (place != null && written.put(page.digest(), place) == null) {
-                    old.add(page);
+                if (place == null) {
+                    unwritten.add(page);
+                } else {
+                    written.put(page.digest(), place);
+                    shared.add(page);
                     needed.merge(place.file(), (long) place.bytes(), Long::sum);
                 }
             }
-            Storage.Outcome outcome = needed.keySet().removeAll(givenUp()) ? move(old) : Storage.Outcome.WRITTEN;
-            return outcome == Storage.Outcome.WRITTEN ? writeHead() : outcome;
+        }
+
+        Recovered.Snapshot snapshot() {
+            return snapshot;
+        }
+
+        /** Writes about so many bytes. Empty while more is left. If there is no room, nothing of the snapshot stays. */
+        Optional<Storage.Outcome> write(long bytes) {
+            long left = bytes;
+            Storage.Outcome outcome = Storage.Outcome.WRITTEN;
+            while (outcome == Storage.Outcome.WRITTEN && hasUnwritten()) {
+                if (left <= 0) {
+                    return Optional.empty();
+                }
+                Page page = unwritten.remove();
+                outcome = append(page);
+                left -= Objects.requireNonNull(written.get(page.digest())).bytes();
+            }
+            outcome = outcome == Storage.Outcome.WRITTEN ? writeHead() : outcome;
+            if (outcome == Storage.Outcome.WRITTEN) {
+                finish();
+            } else {
+                abandon();
+            }
+            return Optional.of(outcome);
+        }
+
+        private void finish() {
+            places = written;
+            uses.put(snapshot.sequence(), ImmutableSortedSet.copyOf(files()));
+            fileBytes.putAll(newFiles);
+            fileBytes.keySet().retainAll(files());
+        }
+
+        void abandon() {
+            newFiles.keySet().forEach(file -> storage.delete(LogFiles.name(LogFiles.PAGES, file)));
+            storage.delete(name(snapshot.sequence()));
         }
 
         /** Files of which half is out of date, or that are no larger than all that is newer. */
@@ -150,16 +175,16 @@ final class SnapshotFiles {
             return givenUp;
         }
 
-        /** Writes again those pages whose files were given up. */
-        private Storage.Outcome move(List<Page> old) {
-            for (Page page : old) {
-                long file = Objects.requireNonNull(places.get(page.digest())).file();
-                Storage.Outcome outcome = needed.containsKey(file) ? Storage.Outcome.WRITTEN : append(page);
-                if (outcome != Storage.Outcome.WRITTEN) {
-                    return outcome;
-                }
+        /** After the new pages come those whose files are given up. */
+        private boolean hasUnwritten() {
+            if (unwritten.isEmpty() && !shared.isEmpty()) {
+                needed.keySet().removeAll(givenUp());
+                shared.removeIf(page -> needed.containsKey(
+                        Objects.requireNonNull(places.get(page.digest())).file()));
+                unwritten.addAll(shared);
+                shared.clear();
             }
-            return Storage.Outcome.WRITTEN;
+            return !unwritten.isEmpty();
         }
 
         private Storage.Outcome append(Page page) {

@@ -35,4 +35,16 @@ public interface Storage {
 
     /** The whole file as the device gives it, which may not be what was written; empty where there is none. */
     ByteString read(String file);
+
+    /**
+     * Writes a whole archive file, or nothing of it. It is on disk before anything that is written later. Archive files are
+     * many, so {@link #files} does not list them.
+     */
+    Outcome archive(String file, ByteString bytes);
+
+    /** At most {@code length} bytes of an archive file. Fewer where it ends, and none if it is missing. */
+    ByteString readArchived(String file, int offset, int length);
+
+    /** Takes a damaged file out of the archive. */
+    void quarantine(String file);
 }

@@ -72,7 +72,7 @@ public final class WriteBarrier {
     /** Whether somebody waits for a sync that has not begun. */
     public boolean needsSync() {
         boolean isStarting = ready.isEmpty() || log.synced() < ready.getAsLong();
-        long wanted = isStarting ? log.writes() : needed;
+        long wanted = isStarting || log.awaitsSlice() ? log.writes() : needed;
         return asked < wanted && log.synced() < wanted;
     }
 

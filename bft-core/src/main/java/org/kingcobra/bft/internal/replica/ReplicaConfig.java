@@ -6,6 +6,7 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 
 /**
@@ -19,4 +20,12 @@ public record ReplicaConfig(
         OrderSettings order,
         TransferSettings transfer,
         Supplier<ReplicaHost> newHost,
-        Function<Supplier<ReplicaHost>, Validation> validation) {}
+        Function<Supplier<ReplicaHost>, Validation> validation) {
+    private static final int SLICE_CHUNKS_MIN = 16;
+
+    /** How much of a snapshot is written at a time. With one slice a batch, it is complete before the next checkpoint. */
+    long sliceBytes(Snapshot snapshot) {
+        long chunks = snapshot.state().pages().size() / order.checkpointInterval() + 1L;
+        return Math.max(SLICE_CHUNKS_MIN, chunks) * transfer.chunkBytes();
+    }
+}

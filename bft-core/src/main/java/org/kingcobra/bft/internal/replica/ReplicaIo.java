@@ -44,6 +44,9 @@ public interface ReplicaIo {
     /** Another replica behaves as if it were faulty, by this replica's word alone. */
     void suspect(int replica, String why);
 
+    /** Trouble for the operator's log, as a sentence without its subject. */
+    default void warn(String what) {}
+
     /** This replica has diverged from a quorum. */
     void diverged(long sequence);
 

@@ -36,6 +36,10 @@ public final class ReplicaNode {
     private final StateTransfer transfer;
     private final CheckpointStates checkpoints;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
+
+    /** Decisions that wait for archive files. */
+    private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
+
     private final OrderEffects orderEffects = new OrderEffects();
     private final TransferEffects transferEffects = new TransferEffects();
     private final Optional<ReplicaLog> log;
@@ -53,6 +57,7 @@ public final class ReplicaNode {
         this.around = around;
         host = start.host();
         log = start.log();
+        log.map(ReplicaLog::archive).ifPresent(host.archive()::keepIn);
         barrier = start.barrier();
         isLaterIncarnation = !start.incarnation().nonce().equals(Digest.ZERO);
         clock = new AwakeClock(parts.order().leaderTimeoutMicros() / 8);
@@ -60,7 +65,10 @@ public final class ReplicaNode {
                 parts.replica(), parts.order(), parts.validation().apply(() -> host), start.incarnation());
         transfer =
                 new StateTransfer(parts.replica().membership(), parts.replica().seat(), parts.transfer());
-        reads = new PendingReads(this::host, order::readMark, parts.order().leaderTimeoutMicros());
+        reads = new PendingReads(
+                this::host,
+                () -> transfer.hasArchive() ? order.readMark() : Optional.empty(),
+                parts.order().leaderTimeoutMicros());
         checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
         start.snapshot().ifPresent(transfer::keep);
     }
@@ -68,6 +76,7 @@ public final class ReplicaNode {
     /** The first thing that happens to it. */
     public void start(long atMicros) {
         nowMicros = clock.at(atMicros);
+        perform(transfer.use(host.archive(), nowMicros));
         if (!order.takesPart()) {
             perform(transfer.start(nowMicros));
         }
@@ -123,6 +132,7 @@ public final class ReplicaNode {
         nowMicros = clock.at(atMicros);
         isSyncing = false;
         happenAll(barrier.synced(position));
+        log.filter(ReplicaLog::isSliceDue).ifPresent(ReplicaLog::writeSlice);
         run();
     }
 
@@ -145,6 +155,7 @@ public final class ReplicaNode {
     /** It is stopped in good order: nothing will happen to it any more, so that its log has all that it has said. */
     public void stop() {
         if (!barrier.isStuck()) {
+            log.ifPresent(ReplicaLog::finishCheckpoint);
             log.ifPresent(kept -> kept.vouch(true));
         }
     }
@@ -192,7 +203,7 @@ public final class ReplicaNode {
 
     /** Whether it would take part again if it crashed now and started from its disk: until then it counts against f, if it did before. */
     public boolean isSeatedForGood() {
-        return order.takesPart() && barrier.isAtRest();
+        return order.takesPart() && barrier.isAtRest() && transfer.hasArchive();
     }
 
     /** The regency that it is in, as slot 0 of it. */
@@ -216,6 +227,7 @@ public final class ReplicaNode {
     }
 
     private void run() {
+        orderEffects.executeDeferred();
         for (Event next = events.poll(); next != null; next = events.poll()) {
             happenAll(barrier.offer(order.step(next, nowMicros)));
         }
@@ -272,6 +284,17 @@ public final class ReplicaNode {
 
         @Override
         public void deliver(Effect.Deliver effect) {
+            deferred.add(effect);
+            executeDeferred();
+        }
+
+        void executeDeferred() {
+            while (!deferred.isEmpty() && transfer.hasArchive()) {
+                execute(deferred.remove());
+            }
+        }
+
+        private void execute(Effect.Deliver effect) {
             long sequence = effect.decision().sequence();
             if (sequence != host.sequence() + 1) {
                 return; // the state was replaced since this left the order
@@ -282,6 +305,7 @@ public final class ReplicaNode {
             boolean isCheckpoint = sequence % parts.order().checkpointInterval() == 0;
             Execution execution = around.execute(batch, () -> apply(batch, isCheckpoint));
             around.executed(batch, execution);
+            log.ifPresent(ReplicaLog::writeSlice);
             boolean hasOrdered = Rosters.newestId(host) > before;
             Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
             events.add(new Event.Executed(sequence, ordered, execution.waitingOn()));
@@ -326,7 +350,8 @@ public final class ReplicaNode {
         /** Where there is no room for its own state the next one will do. */
         private void keep(Snapshot snapshot) {
             transfer.keep(snapshot);
-            log.ifPresent(kept -> kept.checkpoint(CheckpointStates.snapshot(snapshot)));
+            log.ifPresent(
+                    kept -> kept.beginCheckpoint(CheckpointStates.snapshot(snapshot), parts.sliceBytes(snapshot)));
         }
 
         @Override
@@ -354,11 +379,20 @@ public final class ReplicaNode {
                 events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
                 return;
             }
-            host = CheckpointStates.restored(state, parts.newHost().get());
+            ReplicaHost fresh = parts.newHost().get();
+            fresh.archive().keepIn(host.archive().store());
+            host = CheckpointStates.restored(state, fresh);
             checkpoints.restored(state);
             barrier.takeOver(CheckpointStates.snapshot(state));
             around.restored(host);
             events.add(new Event.Restored(state.checkpoint(), Rosters.current(host), Rosters.next(host)));
+            deferred.removeIf(old -> old.decision().sequence() <= sequence);
+            perform(transfer.use(host.archive(), nowMicros));
+        }
+
+        @Override
+        public void warn(TransferEffect.Warn effect) {
+            around.warn(effect.what());
         }
 
         @Override

@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.state.ArchiveStore;
 
 /** Where one replica keeps what outlives its crashes: in its folder, or in memory. Open from one start to the next stop. */
 final class ReplicaDisk {
@@ -74,6 +75,23 @@ final class ReplicaDisk {
     /** Files that are gone when the process ends: of a replica without a folder. It survives a crash of the replica alone. */
     static final class MemoryStorage implements Storage {
         private final TreeMap<String, ByteString> files = new TreeMap<>();
+        private final TreeMap<String, ByteString> archived = new TreeMap<>();
+
+        @Override
+        public Outcome archive(String file, ByteString bytes) {
+            archived.put(file, bytes);
+            return Outcome.WRITTEN;
+        }
+
+        @Override
+        public ByteString readArchived(String file, int offset, int length) {
+            return ArchiveStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+        }
+
+        @Override
+        public void quarantine(String file) {
+            archived.remove(file);
+        }
 
         @Override
         public Outcome append(String file, ByteString bytes) {

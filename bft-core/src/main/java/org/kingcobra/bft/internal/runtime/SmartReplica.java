@@ -370,6 +370,11 @@ final class SmartReplica extends EmbeddedReplica {
         }
 
         @Override
+        public void warn(String what) {
+            LOG.warn("replica {} {}", seat, what);
+        }
+
+        @Override
         public void diverged(long sequence) {
             LOG.error(
                     "replica {} has another state than the others after batch {}, and takes theirs: a service is not deterministic",

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.Page;
 
 /**
@@ -93,6 +94,14 @@ final class SnapshotServer {
         Optional<ByteString> found = askedFor(peer, sequence, nowMicros).flatMap(state -> state.chunk(index));
         found.ifPresent(
                 bytes -> give(peer, new TransferMessage.FoundChunk(sequence, index, bytes), bytes.size(), nowMicros));
+    }
+
+    /** Reading and verifying a file costs time, so the limit applies first. */
+    void askedForFile(int peer, Digest root, Archive archive, long nowMicros) {
+        if (allowance.take(peer, leastBytes, nowMicros)) {
+            archive.file(root)
+                    .ifPresent(file -> give(peer, new TransferMessage.FoundFile(root, file), file.size(), nowMicros));
+        }
     }
 
     /** The state that a peer asks for something of. Who asks for what is not there hears so at once, and need not wait. */

@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.Page;
 
 /**
@@ -30,6 +32,7 @@ public final class StateTransfer {
     private List<TransferEffect> effects = new ArrayList<>();
     private Optional<CheckpointPoll> survey = Optional.empty();
     private Optional<Download> download = Optional.empty();
+    private Optional<ArchiveRepair> repair = Optional.empty();
     private long wantedSequence;
     /** Of the last state that was taken: no other than a newer one is of use where the wanted one cannot be had. */
     private long takenSequence;
@@ -67,9 +70,22 @@ public final class StateTransfer {
         return want(checkpoint.sequence(), atMicros);
     }
 
+    /** The replica has a new state. Its archive is checked, completed, and served to others. */
+    public List<TransferEffect> use(Archive archive, long atMicros) {
+        IntStream others = IntStream.range(0, genesis.size().n()).filter(seat -> seat != me);
+        repair = Optional.of(new ArchiveRepair(archive, others, settings.answerMicros(), this::emit));
+        return tick(atMicros);
+    }
+
+    /** Whether all archive files of the state are there, as far as is known. */
+    public boolean hasArchive() {
+        return repair.isEmpty() || repair.get().isComplete();
+    }
+
     /** This replica can give the state of a stable checkpoint from now on. */
     public void keep(Snapshot snapshot) {
         donor.keep(snapshot, nowMicros);
+        repair.ifPresent(files -> files.scrub(nowMicros));
     }
 
     /** How many states this replica keeps for others. */
@@ -96,9 +112,10 @@ public final class StateTransfer {
     }
 
     public long nextWakeMicros() {
-        return download.isEmpty()
+        long next = repair.isEmpty()
                 ? askAgainMicros
-                : Math.min(askAgainMicros, download.get().nextWakeMicros());
+                : Math.min(askAgainMicros, repair.get().nextWakeMicros(nowMicros));
+        return download.isEmpty() ? next : Math.min(next, download.get().nextWakeMicros());
     }
 
     /** Whether a state is being looked for or taken. */
@@ -131,6 +148,7 @@ public final class StateTransfer {
     }
 
     private List<TransferEffect> goOn() {
+        repair.ifPresent(files -> files.goOn(nowMicros));
         survey.ifPresent(this::choose);
         if (survey.isPresent() && nowMicros >= askAgainMicros) {
             askOn(survey.get());
@@ -290,6 +308,16 @@ public final class StateTransfer {
         @Override
         public void foundChunk(TransferMessage.FoundChunk message) {
             download.ifPresent(running -> running.received(peer, message));
+        }
+
+        @Override
+        public void askFile(TransferMessage.AskFile message) {
+            repair.ifPresent(files -> donor.askedForFile(peer, message.root(), files.archive(), nowMicros));
+        }
+
+        @Override
+        public void foundFile(TransferMessage.FoundFile message) {
+            repair.ifPresent(files -> files.received(peer, message));
         }
 
         @Override

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.wire.AskChunkProto;
 import org.kingcobra.bft.internal.wire.FoundChunkProto;
+import org.kingcobra.bft.internal.wire.FoundFileProto;
 import org.kingcobra.bft.internal.wire.FoundManifestProto;
 import org.kingcobra.bft.internal.wire.ManifestProto;
 import org.kingcobra.bft.internal.wire.NewestCheckpointProto;
@@ -49,6 +50,11 @@ public final class TransferCodec {
                         message.getFoundChunk().getIndex(),
                         message.getFoundChunk().getChunk());
             case GONE -> new TransferMessage.Gone(message.getGone());
+            case ASK_FILE -> new TransferMessage.AskFile(new Digest(message.getAskFile()));
+            case FOUND_FILE ->
+                new TransferMessage.FoundFile(
+                        new Digest(message.getFoundFile().getRoot()),
+                        message.getFoundFile().getFile());
             case MESSAGE_NOT_SET -> throw new IllegalArgumentException("expected a message of state transfer");
         };
     }
@@ -111,6 +117,17 @@ public final class TransferCodec {
                     .setSequence(message.sequence())
                     .setIndex(message.index())
                     .setChunk(message.bytes()));
+        }
+
+        @Override
+        public void askFile(TransferMessage.AskFile message) {
+            encoded.setAskFile(message.root().bytes());
+        }
+
+        @Override
+        public void foundFile(TransferMessage.FoundFile message) {
+            encoded.setFoundFile(
+                    FoundFileProto.newBuilder().setRoot(message.root().bytes()).setFile(message.bytes()));
         }
 
         @Override

@@ -46,6 +46,14 @@ public sealed interface TransferEffect {
         }
     }
 
+    /** The operator should hear of this. */
+    record Warn(String what) implements TransferEffect {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.warn(this);
+        }
+    }
+
     /** One for each effect. */
     interface Visitor {
         void send(Send effect);
@@ -57,5 +65,7 @@ public sealed interface TransferEffect {
         void nothingNewer(NothingNewer effect);
 
         void suspect(Suspect effect);
+
+        void warn(Warn effect);
     }
 }

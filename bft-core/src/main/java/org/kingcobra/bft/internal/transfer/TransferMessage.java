@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.transfer;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.model.Digest;
 
 /** What replicas say to each other about states. Nothing of it is believed that a certificate does not prove. */
 public sealed interface TransferMessage {
@@ -64,6 +65,22 @@ public sealed interface TransferMessage {
         }
     }
 
+    /** Asks for the archive file with this Merkle root. A replica that lacks it does not reply. */
+    record AskFile(Digest root) implements TransferMessage {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.askFile(this);
+        }
+    }
+
+    /** A whole archive file. */
+    record FoundFile(Digest root, ByteString bytes) implements TransferMessage {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.foundFile(this);
+        }
+    }
+
     /** One for each message. */
     interface Visitor {
         void askCheckpoint(AskCheckpoint message);
@@ -79,5 +96,9 @@ public sealed interface TransferMessage {
         void foundChunk(FoundChunk message);
 
         void gone(Gone message);
+
+        void askFile(AskFile message);
+
+        void foundFile(FoundFile message);
     }
 }

@@ -4,10 +4,14 @@ import com.google.protobuf.ByteString;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.state.ArchiveStore;
 
 /** A disk whose faults are chosen by hand. */
 public final class TestStorage implements Storage {
     private final TreeMap<String, ByteString> files = new TreeMap<>();
+    private final TreeMap<String, ByteString> archived = new TreeMap<>();
+
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
     private long roomBytes = Long.MAX_VALUE;
     private boolean failsHalfWay;
@@ -98,5 +102,24 @@ public final class TestStorage implements Storage {
 
     public void truncate(String file, int bytes) {
         replace(file, read(file).substring(0, bytes));
+    }
+
+    @Override
+    public Outcome archive(String file, ByteString bytes) {
+        if (bytes.size() > roomBytes) {
+            return Outcome.NO_SPACE;
+        }
+        archived.put(file, bytes);
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public ByteString readArchived(String file, int offset, int length) {
+        return ArchiveStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+    }
+
+    @Override
+    public void quarantine(String file) {
+        archived.remove(file);
     }
 }

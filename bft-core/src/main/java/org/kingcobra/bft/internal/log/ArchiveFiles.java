@@ -1,0 +1,47 @@
+package org.kingcobra.bft.internal.log;
+
+import com.google.protobuf.ByteString;
+import java.util.TreeMap;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.ArchiveStore;
+
+/** An archive on a replica's storage. A file that finds no room stays in memory until there is some. */
+final class ArchiveFiles implements ArchiveStore {
+    private final Storage storage;
+    private final TreeMap<Digest, ByteString> unwritten = new TreeMap<>();
+
+    ArchiveFiles(Storage storage) {
+        this.storage = storage;
+    }
+
+    @Override
+    public void put(Digest root, ByteString file) {
+        unwritten.put(root, file);
+        flush();
+    }
+
+    @Override
+    public boolean flush() {
+        while (!unwritten.isEmpty()
+                && storage.archive(
+                                unwritten.firstKey().toString(),
+                                unwritten.firstEntry().getValue())
+                        == Storage.Outcome.WRITTEN) {
+            unwritten.pollFirstEntry();
+        }
+        return unwritten.isEmpty();
+    }
+
+    @Override
+    public ByteString read(Digest root, int offset, int length) {
+        ByteString file = unwritten.get(root);
+        return file == null
+                ? storage.readArchived(root.toString(), offset, length)
+                : ArchiveStore.slice(file, offset, length);
+    }
+
+    @Override
+    public void quarantine(Digest root) {
+        storage.quarantine(root.toString());
+    }
+}

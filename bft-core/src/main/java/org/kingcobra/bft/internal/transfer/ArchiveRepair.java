@@ -1,0 +1,179 @@
+package org.kingcobra.bft.internal.transfer;
+
+import static org.kingcobra.bft.model.Invariants.check;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.Archive.FileId;
+
+/**
+ * Finds the archive files that a replica's state names and its storage lacks, and fetches them from its peers (rule 14).
+ * Each file proves itself against a root in the state, so any peer will do.
+ */
+final class ArchiveRepair {
+    /** A check verifies the newest files up to this size. Of older ones it sees the length; scrubbing does the rest. */
+    private static final long VERIFIED_BYTES = 16 << 20;
+
+    /** One step reads about so much. */
+    private static final long STEP_BYTES = 1 << 20;
+
+    /** What it costs to open a file, as bytes read. */
+    private static final long OPEN_BYTES = 16 << 10;
+
+    private static final int MISSING_MAX = 64;
+    private static final int DOUBLINGS_MAX = 3;
+    private static final long WARNING_MICROS = 10_000_000;
+
+    /** A peer has one request at a time. */
+    private static final class Peer {
+        private Digest asked = Digest.ZERO;
+        private int unanswered;
+        private long askMicros;
+    }
+
+    private final Archive archive;
+    private final long answerMicros;
+    private final Consumer<TransferEffect> effects;
+    private final TreeMap<Integer, Peer> peers = new TreeMap<>();
+    private final ArrayDeque<FileId> unchecked = new ArrayDeque<>();
+    private final ArrayDeque<FileId> unscrubbed = new ArrayDeque<>();
+    private final TreeMap<Digest, FileId> missing = new TreeMap<>();
+    private long checkedBytes;
+    private long warnMicros;
+
+    ArchiveRepair(Archive archive, IntStream others, long answerMicros, Consumer<TransferEffect> effects) {
+        this.archive = archive;
+        this.answerMicros = answerMicros;
+        this.effects = effects;
+        others.forEach(seat -> peers.put(seat, new Peer()));
+        unchecked.addAll(archive.topFiles());
+    }
+
+    Archive archive() {
+        return archive;
+    }
+
+    boolean isComplete() {
+        return unchecked.isEmpty() && missing.isEmpty();
+    }
+
+    private boolean canCheck() {
+        return !unchecked.isEmpty() && missing.size() < MISSING_MAX;
+    }
+
+    long nextWakeMicros(long nowMicros) {
+        if (canCheck()) {
+            return nowMicros;
+        }
+        return missing.isEmpty()
+                ? Long.MAX_VALUE
+                : peers.values().stream().mapToLong(peer -> peer.askMicros).reduce(warnMicros, Math::min);
+    }
+
+    void goOn(long nowMicros) {
+        if (reportLost()) { // Only a walk from the top tells whether the state needs that file.
+            unchecked.clear();
+            unchecked.addAll(archive.topFiles());
+        }
+        long end = checkedBytes + STEP_BYTES;
+        while (canCheck() && checkedBytes < end) {
+            check(unchecked.removeLast());
+        }
+        if (!missing.isEmpty()) {
+            fetch(nowMicros);
+        }
+    }
+
+    private boolean reportLost() {
+        List<Digest> lost = archive.takeLost();
+        for (Digest root : lost) {
+            effects.accept(new TransferEffect.Warn("found archive file " + root + " damaged or gone; check its disk"));
+        }
+        return !lost.isEmpty();
+    }
+
+    private void check(FileId id) {
+        checkedBytes += OPEN_BYTES;
+        if (id.tier() > 0 || checkedBytes < VERIFIED_BYTES || !archive.has(id.root())) {
+            verify(id, unchecked);
+        }
+    }
+
+    private void verify(FileId id, ArrayDeque<FileId> rest) {
+        Optional<ByteString> file = archive.file(id.root());
+        checkedBytes += file.map(ByteString::size).orElse(0);
+        Optional<List<FileId>> children =
+                file.flatMap(bytes -> id.tier() == 0 ? Optional.of(List.of()) : archive.children(id, bytes));
+        children.ifPresentOrElse(rest::addAll, () -> missing.put(id.root(), id));
+        reportLost();
+    }
+
+    /** On a stable checkpoint: verify the next file, so that damage is found before a command needs it. */
+    void scrub(long nowMicros) {
+        goOn(nowMicros);
+        if (unscrubbed.isEmpty()) {
+            unscrubbed.addAll(archive.topFiles());
+        }
+        if (isComplete() && !unscrubbed.isEmpty()) {
+            verify(unscrubbed.removeLast(), unscrubbed);
+        }
+    }
+
+    /** On a peer that has answered or is late, if the disk has room: ask it for the next missing file. */
+    private void fetch(long nowMicros) {
+        if (nowMicros >= warnMicros) {
+            warnMicros = nowMicros + WARNING_MICROS;
+            effects.accept(
+                    new TransferEffect.Warn(
+                            "lacks at least " + missing.size() + " archive files, such as " + missing.firstKey()
+                                    + ", and executes nothing until its peers have sent them; if none has them, restore them from a backup and restart"));
+        }
+        peers.forEach((seat, peer) -> {
+            if (nowMicros >= peer.askMicros) {
+                peer.asked = next(peer);
+                peer.askMicros = nowMicros + (answerMicros << peer.unanswered);
+                peer.unanswered = Math.min(peer.unanswered + 1, DOUBLINGS_MAX);
+                if (archive.store().flush()) {
+                    effects.accept(new TransferEffect.Send(seat, new TransferMessage.AskFile(peer.asked)));
+                }
+            }
+        });
+    }
+
+    /** A prompt peer gets a file that no other was asked for. A late one gets each in turn, since it may lack some too. */
+    private Digest next(Peer peer) {
+        return missing.keySet().stream()
+                .filter(root ->
+                        peer.unanswered == 0 && peers.values().stream().noneMatch(other -> other.asked.equals(root)))
+                .findFirst()
+                .or(() -> Optional.ofNullable(missing.higherKey(peer.asked)))
+                .orElseGet(missing::firstKey);
+    }
+
+    /** On a missing file, if it matches its root: store it. Otherwise suspect the sender. */
+    void received(int from, TransferMessage.FoundFile found) {
+        Peer peer = peers.get(from);
+        FileId id = missing.get(found.root());
+        if (id != null) {
+            Optional<List<FileId>> children = archive.children(id, found.bytes());
+            if (children.isEmpty()) {
+                effects.accept(new TransferEffect.Suspect(from, "sent a false archive file " + id.root()));
+                return;
+            }
+            archive.store().put(id.root(), found.bytes());
+            missing.remove(id.root());
+            unchecked.addAll(children.get());
+        }
+        if (peer != null && peer.asked.equals(found.root())) {
+            peer.unanswered = 0;
+            peer.askMicros = 0;
+        }
+    }
+}
