@@ -56,7 +56,7 @@ final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "only these rows, or parts: transfers, durable, batch1000, batch100, pipelined, "
-                    + "closed, idle, circulation, fuse, capacity")
+                    + "closed, idle, circulation, fuse, capacity, checkpoint, ledger, endless")
     private List<String> only = List.of();
 
     @Option(
@@ -75,10 +75,10 @@ final class BenchCommand implements Callable<Integer> {
             description = "a built checkout of commit 57f9961 that takes turns with this build")
     private @Nullable Path baseline;
 
-    @Option(names = "--coins", paramLabel = "N", description = "of circulation and capacity; default 10,000,000")
+    @Option(names = "--coins", paramLabel = "N", description = "in the large ledgers; default 10,000,000")
     private @Nullable Integer coins;
 
-    @Option(names = "--transfers", paramLabel = "N", description = "of capacity; default 70,000,000")
+    @Option(names = "--transfers", paramLabel = "N", description = "of capacity (70,000,000) and endless (300,000,000)")
     private @Nullable Long transfers;
 
     @Option(names = "--json", description = "one JSON object instead of the table")
@@ -153,7 +153,8 @@ final class BenchCommand implements Callable<Integer> {
         Scale scale = (quick ? Scale.QUICK : usual).with(windowMillis, coins, transfers);
         Machine machine = Machine.here(); // before our own load
         Report report = jmh
-                ? new Report(machine, engine, scale.pace(), Microbenchmarks.run("", scale.pace()), List.of())
+                ? new Report(
+                        machine, engine, scale.pace(), Microbenchmarks.run("", scale.pace(), scale.coins()), List.of())
                 : table(machine, scale);
         print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
         return ExitCode.OK;

@@ -11,22 +11,26 @@ import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bench.report.Figure;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
 
 /** One long run on a large ledger: what checkpoints add to an operation, how far the group gets, and its heap. */
 final class CapacitySection {
     static final int COINS_MIN = 100_000;
 
-    private static final int COIN_BYTES_MAX = 24;
+    static final int COIN_BYTES_MAX = 24;
     private static final int HOP_BYTES_MAX = 32;
     private static final int DELAY_MILLIS_MAX = 50;
     /** Each is one decision, so these span at least three checkpoints. */
-    private static final int PROBES = 800;
+    static final int PROBES = 800;
     /** Enough to change every page of ten million coins between two checkpoints. */
     private static final int PROBE_TRANSFERS = 250;
 
-    private static final double MEBIBYTE = 1 << 20;
+    static final double MEBIBYTE = 1 << 20;
 
     private final Stage stage;
     private final Scale scale;
@@ -43,10 +47,33 @@ final class CapacitySection {
             Purses purses = new Purses(group, scale.coins());
             List<Window> windows = transfer(purses);
             noteHeap((liveHeapBytes() - heapBefore - purses.heapBytes()) / Stage.REPLICAS);
-            noteDelay(purses);
+            noteDelay(purses, "");
             noteState(group);
             String title = String.format(Locale.ROOT, "capacity: %,d coins, no warm-up", scale.coins());
             return List.of(new BenchRow("ours-capacity", title, TransferSection.UNIT, windows, List.of()));
+        }
+    }
+
+    /** Only the delay by checkpoints, in memory and in a folder. */
+    List<BenchRow> checkpoints() {
+        GroupOptions options = stage.options(EchoLoad.PIPELINED.clientOptions());
+        if (stage.wants("ours-checkpoint-memory")) {
+            checkpoints(options, "MEMORY: ");
+        }
+        if (stage.wants("ours-checkpoint-durable")) {
+            try (TemporaryFolder folder = TemporaryFolder.create()) {
+                checkpoints(options.withFolder(folder.path(), Durability.DURABLE), "DURABLE: ");
+            }
+        }
+        return List.of();
+    }
+
+    private void checkpoints(GroupOptions options, String mode) {
+        try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, Holders.ledger())) {
+            Purses purses = new Purses(group, scale.coins());
+            stage.report("warming up");
+            probe(purses).run(scale.circulationPace().warmupNanos());
+            noteDelay(purses, mode);
         }
     }
 
@@ -71,8 +98,8 @@ final class CapacitySection {
     }
 
     /** One operation at a time, so none waits in a queue. Every delay counts, also a pause of the collector. */
-    private void noteDelay(Purses purses) {
-        Load probe = new Pipeline(new Pipeline.Shape(1, 1, PROBE_TRANSFERS), purses.moving(PROBE_TRANSFERS));
+    private void noteDelay(Purses purses, String mode) {
+        Load probe = probe(purses);
         Histogram nanos = new Histogram(Window.LATENCY_DIGITS);
         long probes = Math.min(PROBES, 1 + scale.transfers() / PROBE_TRANSFERS);
         long longestWithoutPause = 0;
@@ -84,11 +111,17 @@ final class CapacitySection {
             longestWithoutPause = Math.max(longestWithoutPause, collectorMillis() == collectedBefore ? latency : 0);
         }
         long median = nanos.getValueAtPercentile(50);
-        stage.note(Figure.of("median of " + nanos.getTotalCount() + " operations, one at a time", median / 1e6, "ms"));
-        stage.note(Figure.of("their 99th percentile", nanos.getValueAtPercentile(99) / 1e6, "ms"));
-        stage.note(Figure.of("their longest delay beyond the median", (nanos.getMaxValue() - median) / 1e6, "ms")
+        stage.note(Figure.of(
+                mode + "median of " + nanos.getTotalCount() + " operations, one at a time", median / 1e6, "ms"));
+        stage.note(Figure.of(mode + "their 99th percentile", nanos.getValueAtPercentile(99) / 1e6, "ms"));
+        stage.note(Figure.of(mode + "their longest delay beyond the median", (nanos.getMaxValue() - median) / 1e6, "ms")
                 .atMost(DELAY_MILLIS_MAX));
-        stage.note(Figure.of("the same, of those that met no collection", (longestWithoutPause - median) / 1e6, "ms"));
+        stage.note(Figure.of(
+                mode + "the same, of those that met no collection", (longestWithoutPause - median) / 1e6, "ms"));
+    }
+
+    private static Load probe(Purses purses) {
+        return new Pipeline(new Pipeline.Shape(1, 1, PROBE_TRANSFERS), purses.moving(PROBE_TRANSFERS));
     }
 
     private static long collectorMillis() {
@@ -106,10 +139,10 @@ final class CapacitySection {
         long bytes = group.snapshot(0).pages().stream()
                 .mapToLong(page -> page.bytes().size())
                 .sum();
-        stage.note(Figure.of("state of a replica", bytes / MEBIBYTE, "MiB"));
+        stage.note(Figure.of("state of a replica, without its archive", bytes / MEBIBYTE, "MiB"));
     }
 
-    private static long liveHeapBytes() {
+    static long liveHeapBytes() {
         ManagementFactory.getMemoryMXBean().gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }

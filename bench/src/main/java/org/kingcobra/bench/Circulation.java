@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.ReplicaGroup;
 
@@ -36,7 +37,7 @@ final class Circulation implements Pipeline.Target {
         coins = new AtomicLongArray(coinCount);
         for (int person = 0; person < people; person++) {
             for (int coin = holders.firstCoin(person); coin < holders.firstCoin(person + 1); coin++) {
-                coins.setPlain(coin - 1, Holders.transfer(coin, 0, person));
+                coins.setPlain(coin - 1, RandomTransfers.transfer(coin, 0, person));
             }
         }
     }
@@ -66,16 +67,19 @@ final class Circulation implements Pipeline.Target {
             held = coins.getAcquire(index);
         } while (held == IN_FLIGHT);
         coins.setPlain(index, IN_FLIGHT);
-        int holder = Holders.receiver(held);
+        int holder = RandomTransfers.receiver(held);
         unsent[holder][unsentCounts[holder]++] =
-                Holders.transfer(index + 1, Holders.hop(held), random.nextInt(unsent.length));
+                RandomTransfers.transfer(index + 1, RandomTransfers.hop(held), random.nextInt(unsent.length));
         return holder;
     }
 
     private void arrived(long[] transfers) {
         for (long transfer : transfers) {
-            int coin = Holders.coin(transfer);
-            coins.setRelease(coin - 1, Holders.transfer(coin, Holders.hop(transfer) + 1, Holders.receiver(transfer)));
+            int coin = RandomTransfers.coin(transfer);
+            coins.setRelease(
+                    coin - 1,
+                    RandomTransfers.transfer(
+                            coin, RandomTransfers.hop(transfer) + 1, RandomTransfers.receiver(transfer)));
         }
     }
 }

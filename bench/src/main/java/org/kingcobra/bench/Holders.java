@@ -1,10 +1,10 @@
 package org.kingcobra.bench;
 
 import com.google.protobuf.ByteString;
-import java.util.AbstractList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
@@ -14,18 +14,14 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.Spend;
 
 /** The clients of a load of transfers. A transfer is one {@code long}, so that the load generator costs little. */
 final class Holders {
     private static final Identity MINT = Identities.wellKnown("bench mint");
     private static final int MINTED_TOGETHER = 100_000;
-    private static final int HOP_SHIFT = 9;
-    private static final int COIN_SHIFT = 33;
 
     private final List<Client> clients;
     private final ClientId[] ids;
@@ -62,38 +58,11 @@ final class Holders {
 
     /** Where a person's share of the minted coins begins. */
     int firstCoin(int person) {
-        return 1 + (int) ((long) coins * person / ids.length);
-    }
-
-    static long transfer(int coin, int hop, int receiver) {
-        return (long) coin << COIN_SHIFT | (long) hop << HOP_SHIFT | receiver;
-    }
-
-    static int coin(long transfer) {
-        return (int) (transfer >>> COIN_SHIFT);
-    }
-
-    static int hop(long transfer) {
-        return (int) (transfer >>> HOP_SHIFT) & ((1 << (COIN_SHIFT - HOP_SHIFT)) - 1);
-    }
-
-    static int receiver(long transfer) {
-        return (int) transfer & ((1 << HOP_SHIFT) - 1);
+        return RandomTransfers.firstCoin(person, ids.length, coins);
     }
 
     ByteString command(long[] transfers) {
-        List<Spend> spends = new AbstractList<>() {
-            @Override
-            public Spend get(int i) {
-                return new Spend(new CoinId(coin(transfers[i])), hop(transfers[i]), ids[receiver(transfers[i])]);
-            }
-
-            @Override
-            public int size() {
-                return transfers.length;
-            }
-        };
-        return transfers.length == 1 ? LedgerCommands.transfer(spends) : LedgerCommands.transferBatch(spends);
+        return RandomTransfers.command(transfers, ids);
     }
 
     /** Submits one command, and passes its transfers on when all are done. */

@@ -7,16 +7,17 @@ import org.kingcobra.bench.measure.Pace;
  * How much is measured and for how long.
  *
  * @param pace of everything but the circulation
- * @param coins of the circulation and the capacity run
+ * @param coins of the large ledgers
  * @param circulationPace longer, because that state fits into no cache
  * @param transfers of the capacity run
+ * @param endlessTransfers of the endless run
  */
-record Scale(Pace pace, int coins, Pace circulationPace, long transfers) {
-    static final Scale QUICK = new Scale(Pace.QUICK, 2_000_000, new Pace(3, 1_000, 2_000), 5_000_000);
-    static final Scale FULL = new Scale(Pace.LONG, 10_000_000, new Pace(6, 10_000, 10_000), 70_000_000);
+record Scale(Pace pace, int coins, Pace circulationPace, long transfers, long endlessTransfers) {
+    static final Scale QUICK = new Scale(Pace.QUICK, 2_000_000, new Pace(3, 1_000, 2_000), 5_000_000, 12_000_000);
+    static final Scale FULL = new Scale(Pace.LONG, 10_000_000, new Pace(6, 10_000, 10_000), 70_000_000, 300_000_000);
     /** Fewer rows, so each gets a longer warm-up. */
-    static final Scale TARGETS =
-            new Scale(new Pace(5, 2_000, 12_000), FULL.coins, FULL.circulationPace, FULL.transfers);
+    static final Scale TARGETS = new Scale(
+            new Pace(5, 2_000, 12_000), FULL.coins, FULL.circulationPace, FULL.transfers, FULL.endlessTransfers);
 
     /** With the values that the command line gives. */
     Scale with(@Nullable Integer windowMillis, @Nullable Integer newCoins, @Nullable Long newTransfers) {
@@ -24,6 +25,7 @@ record Scale(Pace pace, int coins, Pace circulationPace, long transfers) {
                 windowMillis == null ? pace : pace.withWindows(windowMillis),
                 newCoins == null ? coins : newCoins,
                 windowMillis == null ? circulationPace : circulationPace.withWindows(windowMillis),
-                newTransfers == null ? transfers : newTransfers);
+                newTransfers == null ? transfers : newTransfers,
+                newTransfers == null ? endlessTransfers : newTransfers);
     }
 }

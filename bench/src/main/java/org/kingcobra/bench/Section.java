@@ -17,8 +17,11 @@ enum Section {
     IDLE("(baseline|ours)-idle"),
     CIRCULATION("ours-circulation-(columns|calls)"),
     FUSE("fuse-10{1,3}"),
-    /** Runs only when it is named. */
-    CAPACITY("ours-capacity");
+    /** This part and the following run only when they are named. */
+    CAPACITY("ours-capacity"),
+    CHECKPOINT("ours-checkpoint-(memory|durable)"),
+    LEDGER("jmh-transfer|ours-snapshot"),
+    ENDLESS("ours-endless");
 
     private final String rows;
 
@@ -43,6 +46,9 @@ enum Section {
             case CLOSED -> new EchoSection(EchoLoad.CLOSED).run(stage);
             case IDLE -> EchoSection.idle(stage);
             case CIRCULATION -> new CirculationSection().run(stage);
+            case CHECKPOINT -> new CapacitySection(stage).checkpoints();
+            case LEDGER -> LedgerSection.run(stage);
+            case ENDLESS -> new EndlessSection(stage).run();
             case FUSE -> new FuseSection().run(stage);
             case CAPACITY -> new CapacitySection(stage).run();
         };

@@ -58,7 +58,7 @@ final class Stage implements AutoCloseable {
         List<BenchRow> rows = new ArrayList<>();
         for (Section section : Section.values()) {
             if (only.isEmpty()
-                    ? section != Section.CAPACITY
+                    ? section.compareTo(Section.CAPACITY) < 0
                     : only.stream().map(Section::of).anyMatch(Optional.of(section)::equals)) {
                 rows.addAll(section.run(this));
                 // idle peers use the processor too

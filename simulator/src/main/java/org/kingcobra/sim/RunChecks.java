@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.Slot;
-import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Ending;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.sim.ClientLoad.ClientPace;
 import org.kingcobra.sim.Scenario.Deployment;

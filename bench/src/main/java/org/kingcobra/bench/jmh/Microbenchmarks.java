@@ -1,5 +1,7 @@
 package org.kingcobra.bench.jmh;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.CpuTime;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.measure.Window;
@@ -34,10 +37,11 @@ public final class Microbenchmarks {
     private Microbenchmarks() {}
 
     /** Those whose class has this text in its name. */
-    public static List<BenchRow> run(String included, Pace pace) {
+    public static List<BenchRow> run(String included, Pace pace, int coins) {
         System.setProperty(NO_LOCK_FILE, "true");
         Options options = new OptionsBuilder()
                 .include(Microbenchmarks.class.getPackageName() + "\\..*" + included)
+                .param("coins", Integer.toString(coins))
                 .forks(0)
                 .warmupIterations(1)
                 .warmupTime(TimeValue.milliseconds(Math.max(1, pace.warmupMillis())))
@@ -64,10 +68,24 @@ public final class Microbenchmarks {
 
     private static Window window(IterationResult iteration) {
         double perSecond = iteration.getPrimaryResult().getScore();
+        if (iteration.getSecondaryResults().containsKey("cpuNanos")) {
+            long operations = counter(iteration, "operations");
+            return new Window(
+                    operations,
+                    Math.round(operations * 1e9 / perSecond),
+                    new Histogram(Window.LATENCY_DIGITS),
+                    counter(iteration, "allocatedBytes"),
+                    new CpuTime(counter(iteration, "cpuNanos"), Window.NOT_MEASURED));
+        }
         Result<?> allocated = iteration.getSecondaryResults().get(ALLOCATED);
         long bytes = allocated == null ? Window.NOT_MEASURED : Math.round(allocated.getScore() * perSecond);
         return new Window(
                 Math.round(perSecond), TimeUnit.SECONDS.toNanos(1), new Histogram(Window.LATENCY_DIGITS), bytes);
+    }
+
+    private static long counter(IterationResult iteration, String name) {
+        return Math.round(
+                requireNonNull(iteration.getSecondaryResults().get(name)).getScore());
     }
 
     private static String name(RunResult result) {

@@ -1,43 +1,105 @@
 package org.kingcobra.bench.jmh;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bench.ledger.LoneLedger;
+import org.kingcobra.bench.ledger.PlainLedger;
+import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** One replica's ledger executes a batch of transfers: decoded, checked, applied, journaled; neither ordered nor signed. */
-@State(Scope.Thread)
+/** Random transfers in the bare ledger and in plain arrays; neither ordered nor signed. */
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@SuppressWarnings("NullAway.Init") // JMH calls the set-up methods first
+@OperationsPerInvocation(LoneLedger.BATCH_TRANSFERS)
+@SuppressWarnings({"NullAway.Init", "VisibilityModifier"}) // JMH sets and reads the fields
 public class TransferBenchmark {
-    static final int TRANSFERS = 4_000;
+    /** The shipped ledger. */
+    @State(Scope.Thread)
+    public static class Ours {
+        @Param("10000000")
+        public int coins;
 
-    private LoneLedger ledger;
-    private Ordered command;
+        private LoneLedger ledger;
 
-    /** A fresh one each time, for its history grows with every transfer. */
-    @Setup(Level.Iteration)
-    public void found() {
-        ledger = new LoneLedger(TRANSFERS);
+        @Setup(Level.Trial)
+        public void mint() {
+            ledger = new LoneLedger(coins);
+        }
+
+        @Setup(Level.Invocation)
+        public void prepare() {
+            ledger.prepare();
+        }
     }
 
-    @Setup(Level.Invocation)
-    public void encode() {
-        command = ledger.nextCommand();
+    /** The floor. */
+    @State(Scope.Thread)
+    public static class Plain {
+        @Param("10000000")
+        public int coins;
+
+        private PlainLedger ledger;
+
+        @Setup(Level.Trial)
+        public void mint() {
+            ledger = new PlainLedger(coins);
+        }
+
+        @Setup(Level.Invocation)
+        public void prepare() {
+            ledger.prepare();
+        }
+    }
+
+    /** What the measured calls cost. JMH's profilers would count the load generator too. */
+    @State(Scope.Thread)
+    @AuxCounters(AuxCounters.Type.EVENTS)
+    public static class Cost {
+        private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
+        public long operations;
+        public long cpuNanos;
+        public long allocatedBytes;
+
+        @Setup(Level.Iteration)
+        public void reset() {
+            operations = 0;
+            cpuNanos = 0;
+            allocatedBytes = 0;
+        }
+
+        void add(Runnable batch) {
+            allocatedBytes -= THREADS.getCurrentThreadAllocatedBytes();
+            cpuNanos -= THREADS.getCurrentThreadCpuTime();
+            batch.run();
+            cpuNanos += THREADS.getCurrentThreadCpuTime();
+            allocatedBytes += THREADS.getCurrentThreadAllocatedBytes();
+            operations += LoneLedger.BATCH_TRANSFERS;
+        }
     }
 
     @Benchmark
-    @OperationsPerInvocation(TRANSFERS)
-    public Reply transfer() {
-        return ledger.execute(command);
+    public void transfer(Ours ours, Cost cost) {
+        cost.add(ours.ledger::execute);
+    }
+
+    @Benchmark
+    public void arrays(Plain plain, Cost cost) {
+        cost.add(plain.ledger::execute);
+    }
+
+    @Benchmark
+    public void hashed(Plain plain, Cost cost) {
+        cost.add(plain.ledger::executeAndHash);
     }
 }

@@ -1,11 +1,15 @@
 package org.kingcobra.bench.jmh;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.ledger.LoneLedger;
+import org.kingcobra.bench.ledger.PlainLedger;
 import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pace;
 
 class MicrobenchmarksTest {
@@ -13,7 +17,7 @@ class MicrobenchmarksTest {
 
     @Test
     void everySizeOfRoundIsARowThatTellsItsAllocation() {
-        List<BenchRow> rows = Microbenchmarks.run("FuseBenchmark", SHORT);
+        List<BenchRow> rows = Microbenchmarks.run("FuseBenchmark", SHORT, 1);
         assertEquals(
                 List.of("jmh-fuse-10-2", "jmh-fuse-100-24", "jmh-fuse-1000-249"),
                 rows.stream().map(BenchRow::name).toList());
@@ -22,10 +26,15 @@ class MicrobenchmarksTest {
 
     /** Every transfer of it must have been executed: the ledger's answer is checked inside. */
     @Test
-    void coinsGoToAndFroOnALoneLedger() {
+    void bothLedgersExecuteABatchOnceAndRefuseItTwice() {
         LoneLedger ledger = new LoneLedger(50_000);
-        for (int batch = 0; batch < 41; batch++) {
-            ledger.execute(ledger.nextCommand());
-        }
+        PlainLedger plain = new PlainLedger(50_000);
+        ledger.prepare();
+        ledger.execute();
+        plain.prepare();
+        plain.executeAndHash();
+
+        assertThrows(LoadFailedException.class, ledger::execute);
+        assertThrows(LoadFailedException.class, plain::execute);
     }
 }

@@ -2,7 +2,7 @@ package org.kingcobra.sim.check;
 
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.order.Incarnation;
-import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 
 /**
  * I13: what others can make a correct replica keep stays within what the settings allow. Who starts again from the older of its two

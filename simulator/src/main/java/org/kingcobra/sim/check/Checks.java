@@ -16,7 +16,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
-import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.check.Accountability.Accuracy;
 import org.kingcobra.sim.check.Accountability.Blame;
 import org.kingcobra.sim.check.Agreement.Repair;

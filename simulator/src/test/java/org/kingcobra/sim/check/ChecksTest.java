@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Roster;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Vote;
-import org.kingcobra.bft.internal.replica.ReplicaNode.ResourceUsage;
+import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check.Answered;

@@ -73,6 +73,20 @@ abstract class StorageContract {
     }
 
     @Test
+    void anArchiveFileIsReadInPartsAtOnceAndAfterARestartUntilItIsQuarantined() {
+        assertEquals(Outcome.WRITTEN, storage().archive("ab12", ONE.concat(TWO)));
+        assertEquals(ONE, storage().readArchived("ab12", 0, 3));
+        sync();
+        restart();
+
+        assertEquals(TWO, storage().readArchived("ab12", 3, 100));
+        assertEquals(ByteString.EMPTY, storage().readArchived("ab12", 7, 1));
+        assertEquals(Set.of(), storage().files());
+        storage().quarantine("ab12");
+        assertEquals(ByteString.EMPTY, storage().readArchived("ab12", 0, 3));
+    }
+
+    @Test
     void aHintIsReadAsIfItHadBeenAppended() {
         append(FILE, ONE);
         assertEquals(Outcome.WRITTEN, storage().hint(FILE, TWO));

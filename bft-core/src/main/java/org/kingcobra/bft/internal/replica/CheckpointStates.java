@@ -103,8 +103,9 @@ final class CheckpointStates {
         return new Recovered.Snapshot(state.checkpoint(), state.state());
     }
 
-    /** A host with a state that a quorum has signed. */
-    static ReplicaHost restored(Snapshot state, ReplicaHost fresh) {
+    /** A host with a state that a quorum has signed, and the archive files of the host before. */
+    static ReplicaHost restored(Snapshot state, ReplicaHost fresh, ReplicaHost before) {
+        fresh.archive().keepIn(before.archive().store());
         try {
             fresh.restore(state.state());
             return fresh;

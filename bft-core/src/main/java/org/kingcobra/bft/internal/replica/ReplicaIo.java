@@ -30,10 +30,10 @@ public interface ReplicaIo {
     void executed(DecidedBatch batch, Execution execution);
 
     /** This replica has reached a checkpoint with a state of this digest. */
-    void reached(long sequence, Digest state);
+    default void reached(long sequence, Digest state) {}
 
     /** A quorum has signed the checkpoint. */
-    void stable(long sequence);
+    default void stable(long sequence) {}
 
     /** The state is now another one, which others have given. */
     void restored(ReplicaHost state);

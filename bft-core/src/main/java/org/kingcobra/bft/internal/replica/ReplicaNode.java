@@ -148,8 +148,7 @@ public final class ReplicaNode {
             perform(transfer.tick(nowMicros));
             happen(new Event.Tick());
         }
-        // Also on a full disk: a sync lets old files be deleted.
-        syncIf(barrier.wantsSync());
+        syncIf(barrier.wantsSync()); // Also on a full disk: a sync lets old files be deleted.
     }
 
     /** It is stopped in good order: nothing will happen to it any more, so that its log has all that it has said. */
@@ -249,17 +248,12 @@ public final class ReplicaNode {
     }
 
     private void happenAll(List<Effect> released) {
-        for (Effect effect : released) {
-            effect.visit(orderEffects);
-        }
+        released.forEach(effect -> effect.visit(orderEffects));
     }
 
-    // state transfer and order are two machines side by side: neither is in the middle of a step when the other's
-    // effects happen
+    // Neither state transfer nor order is in the middle of a step when the other's effects happen.
     private void perform(List<TransferEffect> effects) {
-        for (TransferEffect effect : effects) {
-            effect.visit(transferEffects);
-        }
+        effects.forEach(effect -> effect.visit(transferEffects));
     }
 
     private final class OrderEffects implements Effect.Visitor {
@@ -379,14 +373,12 @@ public final class ReplicaNode {
                 events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
                 return;
             }
-            ReplicaHost fresh = parts.newHost().get();
-            fresh.archive().keepIn(host.archive().store());
-            host = CheckpointStates.restored(state, fresh);
+            host = CheckpointStates.restored(state, parts.newHost().get(), host);
             checkpoints.restored(state);
             barrier.takeOver(CheckpointStates.snapshot(state));
             around.restored(host);
             events.add(new Event.Restored(state.checkpoint(), Rosters.current(host), Rosters.next(host)));
-            deferred.removeIf(old -> old.decision().sequence() <= sequence);
+
             perform(transfer.use(host.archive(), nowMicros));
         }
 
@@ -405,13 +397,4 @@ public final class ReplicaNode {
             around.suspect(effect.donor(), effect.why());
         }
     }
-
-    /**
-     * What a replica keeps in memory because of what others did, each within a bound that its settings give (rule 9).
-     *
-     * @param pendingEnvelopes that wait for their order
-     * @param openSequences of which it keeps votes or batches
-     * @param states of checkpoints that are not known to be stable yet, and those that are kept for others
-     */
-    public record ResourceUsage(int pendingEnvelopes, int openSequences, int states) {}
 }

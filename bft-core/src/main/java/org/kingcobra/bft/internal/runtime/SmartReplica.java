@@ -45,7 +45,6 @@ import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -342,16 +341,6 @@ final class SmartReplica extends EmbeddedReplica {
         public void executed(DecidedBatch batch, Execution execution) {
             SmartReplica.this.executed(execution);
             envelopes.forget(batch.digests(), execution.waitingOn());
-        }
-
-        @Override
-        public void reached(long sequence, Digest state) {
-            // the certificate says whether others agree
-        }
-
-        @Override
-        public void stable(long sequence) {
-            // nobody outside waits for it
         }
 
         @Override

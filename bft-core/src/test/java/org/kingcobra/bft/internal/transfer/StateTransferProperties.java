@@ -84,6 +84,11 @@ class StateTransferProperties {
     private void perform(int seat, List<TransferEffect> effects) {
         effects.forEach(effect -> effect.visit(new TransferEffect.Visitor() {
             @Override
+            public void warn(TransferEffect.Warn effect) {
+                throw new AssertionError(effect.what());
+            }
+
+            @Override
             public void send(TransferEffect.Send effect) {
                 TransferMessage message = seat == liar ? falsified(effect.message()) : effect.message();
                 onTheirWay.add(new Letter(seat, effect.to(), message));

@@ -1,0 +1,142 @@
+package org.kingcobra.bench;
+
+import static org.kingcobra.bench.CapacitySection.MEBIBYTE;
+
+import com.google.common.primitives.Longs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Pace;
+import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.peer.TemporaryFolder;
+import org.kingcobra.bench.report.Figure;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.TrailProof;
+
+/** One shipped replica in a folder, over a long history: its heap, its archive, and a proof of the first hop after a restart. */
+final class EndlessSection {
+    private static final int SAMPLES = 6;
+    private static final int COMMAND_TRANSFERS_MAX = 32_000;
+
+    /** So that no purse runs empty. */
+    private static final int COINS_A_TRANSFER = 100;
+
+    /** A heap that grows by less than 1 % of the 32 bytes that a hop once took counts as flat. */
+    private static final double GROWTH_BYTES_MAX = 0.3;
+
+    private final Stage stage;
+    private final Scale scale;
+    private final List<Window> windows = new ArrayList<>();
+    private long transfers;
+
+    EndlessSection(Stage stage) {
+        this.stage = stage;
+        this.scale = stage.scale();
+    }
+
+    List<BenchRow> run() {
+        try (TemporaryFolder folder = TemporaryFolder.create()) {
+            GroupOptions options =
+                    stage.options(EchoLoad.PIPELINED.clientOptions()).withFolder(folder.path(), Durability.DURABLE);
+            transfer(options);
+            stage.note(Figure.of(
+                    "archive files, for each hop",
+                    (double) archiveBytes(folder.path()) / (transfers + scale.coins()),
+                    "B"));
+            proveAfterRestart(options);
+        }
+        String title = String.format(Locale.ROOT, "endless: one replica, DURABLE, %,d coins", scale.coins());
+        return List.of(new BenchRow("ours-endless", title, TransferSection.UNIT, windows, List.of()));
+    }
+
+    private void transfer(GroupOptions options) {
+        try (ReplicaGroup group = Replicas.embedded(1, options, Holders.ledger());
+                Client client = group.client(Identities.generate())) {
+            long empty = CapacitySection.liveHeapBytes();
+            Purses purses = new Purses(group, scale.coins());
+            int each = Math.min(COMMAND_TRANSFERS_MAX, scale.coins() / COINS_A_TRANSFER);
+            Load load = new Pipeline(new Pipeline.Shape(EchoLoad.CLIENTS, 2, each), purses.moving(each));
+            long[] atRest = new long[SAMPLES];
+            long firstTransfers = 0;
+            for (int sample = 0; sample < SAMPLES; sample++) {
+                transferUntil(load, scale.endlessTransfers() * (sample + 1) / SAMPLES);
+                firstTransfers = sample == 0 ? transfers : firstTransfers;
+                long loaded = CapacitySection.liveHeapBytes() - empty - purses.heapBytes();
+                for (int i = 0; i < CapacitySection.PROBES; i++) { // until old checkpoints and batches are dropped
+                    client.execute(Ledger.TAG, LedgerCommands.supply());
+                }
+                atRest[sample] = CapacitySection.liveHeapBytes() - empty - purses.heapBytes();
+                String when = String.format(Locale.ROOT, "heap after %,d transfers", transfers);
+                stage.note(Figure.of(when + ", under load", loaded / MEBIBYTE, "MiB"));
+                stage.note(Figure.of(when + ", at rest", atRest[sample] / MEBIBYTE, "MiB"));
+            }
+            double most = (double) Longs.max(atRest);
+            stage.note(Figure.of("transfers on one replica", (double) transfers, "")
+                    .atLeast((double) Scale.FULL.endlessTransfers()));
+            stage.note(Figure.of(
+                            "heap growth at rest, for each later transfer",
+                            (most - atRest[0]) / (transfers - firstTransfers),
+                            "B")
+                    .atMost(GROWTH_BYTES_MAX));
+            stage.note(Figure.of("heap at rest, for each coin", most / scale.coins(), "B")
+                    .atMost(CapacitySection.COIN_BYTES_MAX));
+        }
+    }
+
+    private void transferUntil(Load load, long count) {
+        do {
+            stage.report(transfers + " of " + scale.endlessTransfers() + " transfers");
+            Window window = load.measure(Math.min(scale.pace().windowNanos(), Pace.QUICK.windowNanos()));
+            windows.add(window);
+            transfers += window.operations();
+        } while (transfers < count);
+    }
+
+    private void proveAfterRestart(GroupOptions options) {
+        stage.report("restarting");
+        long start = System.nanoTime();
+        try (ReplicaGroup group = Replicas.embedded(1, options, Holders.ledger());
+                Client client = group.client(Identities.generate())) {
+            CoinId coin = new CoinId(1);
+            Reply reply = client.execute(Ledger.TAG, LedgerCommands.trailProof(coin, 1));
+            stage.note(Figure.of("from a restart to the proof of hop 1", (System.nanoTime() - start) / 1e9, "s"));
+            TrailProof proof = TrailProof.decode(reply.result())
+                    .toOptional()
+                    .orElseThrow(() -> new LoadFailedException("expected a proof, got " + reply));
+            // The root is trusted because the replica signed this reply.
+            String reason = proof.reasonAgainst(coin, proof.opening().root());
+            if (!reason.isEmpty() || proof.trail().steps().get(0).hop().count() != transfers + scale.coins()) {
+                throw new LoadFailedException("expected a proof of hop 1 among all hops: " + reason);
+            }
+            stage.note(Figure.of(
+                    "that proof, verified offline in one call", reply.result().size(), "B"));
+        }
+    }
+
+    private static long archiveBytes(Path folder) {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> folder.relativize(file).toString().contains("archive"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        } catch (IOException e) {
+            throw new LoadFailedException("expected to list " + folder + ": " + e, e);
+        }
+    }
+}

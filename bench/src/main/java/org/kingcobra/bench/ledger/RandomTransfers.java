@@ -1,0 +1,113 @@
+package org.kingcobra.bench.ledger;
+
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.Spend;
+
+/** Draws each coin at random from its holder's purse, and a random receiver. A transfer is one {@code long}. */
+public final class RandomTransfers {
+    public static final int PEOPLE = 4;
+
+    private static final int SEED = 1_007;
+    private static final int HOP_SHIFT = 9;
+    private static final int COIN_SHIFT = 33;
+
+    private final SplittableRandom random = new SplittableRandom(SEED);
+
+    /** By person: the next transfer of each coin, without a receiver. */
+    private final long[][] purses = new long[PEOPLE][];
+
+    private final int[] counts = new int[PEOPLE];
+
+    public RandomTransfers(int coins) {
+        for (int person = 0; person < PEOPLE; person++) {
+            purses[person] = IntStream.range(firstCoin(person, PEOPLE, coins), firstCoin(person + 1, PEOPLE, coins))
+                    .mapToLong(coin -> transfer(coin, 0, 0))
+                    .toArray();
+            counts[person] = purses[person].length;
+        }
+    }
+
+    /** Where a person's share of the minted coins begins. */
+    public static int firstCoin(int person, int people, int coins) {
+        return 1 + (int) ((long) coins * person / people);
+    }
+
+    public static long transfer(int coin, int hop, int receiver) {
+        return (long) coin << COIN_SHIFT | (long) hop << HOP_SHIFT | receiver;
+    }
+
+    public static int coin(long transfer) {
+        return (int) (transfer >>> COIN_SHIFT);
+    }
+
+    public static int hop(long transfer) {
+        return (int) (transfer >>> HOP_SHIFT) & ((1 << (COIN_SHIFT - HOP_SHIFT)) - 1);
+    }
+
+    public static int receiver(long transfer) {
+        return (int) transfer & ((1 << HOP_SHIFT) - 1);
+    }
+
+    public static ByteString command(long[] transfers, ClientId[] ids) {
+        List<Spend> spends = new AbstractList<>() {
+            @Override
+            public Spend get(int i) {
+                return new Spend(new CoinId(coin(transfers[i])), hop(transfers[i]), ids[receiver(transfers[i])]);
+            }
+
+            @Override
+            public int size() {
+                return transfers.length;
+            }
+        };
+        return transfers.length == 1 ? LedgerCommands.transfer(spends) : LedgerCommands.transferBatch(spends);
+    }
+
+    /** The heap that the purses themselves take. */
+    public synchronized long heapBytes() {
+        return Stream.of(purses)
+                .mapToLong(purse -> (long) Long.BYTES * purse.length)
+                .sum();
+    }
+
+    /** Returns the payer. A client that is served faster runs short of coins: then the richest pays in its place. */
+    public synchronized int draw(int client, long[] transfers) {
+        int most = Ints.max(counts);
+        int payer = counts[client] > most / 10 * 9 ? client : Ints.indexOf(counts, most);
+        long[] purse = purses[payer];
+        int count = counts[payer];
+        if (count < transfers.length) {
+            throw new LoadFailedException("a purse ran empty: " + count + " of " + transfers.length + " coins");
+        }
+        for (int i = 0; i < transfers.length; i++) {
+            long bits = random.nextLong();
+            int at = (int) (((bits >>> Integer.SIZE) * count) >>> Integer.SIZE);
+            transfers[i] = purse[at] | (bits & Integer.MAX_VALUE) % PEOPLE;
+            count--;
+            purse[at] = purse[count];
+        }
+        counts[payer] = count;
+        return payer;
+    }
+
+    public synchronized void received(long[] transfers) {
+        for (long transfer : transfers) {
+            int person = receiver(transfer);
+            if (counts[person] == purses[person].length) {
+                purses[person] = Arrays.copyOf(purses[person], counts[person] + counts[person] / 4 + 1);
+            }
+            purses[person][counts[person]++] = transfer(coin(transfer), hop(transfer) + 1, 0);
+        }
+    }
+}

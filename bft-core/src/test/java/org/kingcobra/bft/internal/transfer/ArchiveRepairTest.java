@@ -1,0 +1,95 @@
+package org.kingcobra.bft.internal.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.MerkleLog;
+
+/** Peer 0 is silent, peer 1 sends false files, and peer 2 is correct. */
+class ArchiveRepairTest {
+    private static final int BLOCKS = 150;
+
+    private final Journal donor = new Journal(2_048);
+    private final Journal own = new Journal(2_048);
+    private final MerkleLog log = MerkleLog.archived(own);
+    private final ArrayDeque<TransferEffect> effects = new ArrayDeque<>();
+    private final Set<Integer> suspects = new TreeSet<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final ArchiveRepair repair;
+    private long nowMicros;
+
+    ArchiveRepairTest() throws MalformedStateException {
+        MerkleLog whole = MerkleLog.archived(donor);
+        for (int i = 0; i < BLOCKS; i++) {
+            whole.append(new byte[] {(byte) i}, 1);
+        }
+        log.restore(whole.pages());
+        repair = new ArchiveRepair(own.archive(), IntStream.range(0, 3), 1_000, effects::add);
+    }
+
+    private void complete() {
+        assertFalse(repair.isComplete());
+        for (int step = 0; step < 1_000 && !repair.isComplete(); step++) {
+            nowMicros = Math.max(nowMicros, repair.nextWakeMicros(nowMicros));
+            repair.goOn(nowMicros);
+            while (!effects.isEmpty()) {
+                perform(effects.remove());
+            }
+        }
+        assertTrue(repair.isComplete());
+        for (int i = 0; i < BLOCKS; i++) {
+            assertArrayEquals(new byte[] {(byte) i}, log.block(i));
+        }
+    }
+
+    private void perform(TransferEffect effect) {
+        if (effect instanceof TransferEffect.Send send && send.to() > 0) {
+            Digest root = ((TransferMessage.AskFile) send.message()).root();
+            ByteString file = donor.archive().file(root).orElseThrow();
+            TransferMessage answer =
+                    new TransferMessage.FoundFile(root, send.to() == 1 ? file.concat(root.bytes()) : file);
+            repair.received(send.to(), (TransferMessage.FoundFile)
+                    TransferCodec.decode(TransferCodec.encode(answer)).orElseThrow());
+        } else if (effect instanceof TransferEffect.Suspect suspect) {
+            suspects.add(suspect.donor());
+        } else if (effect instanceof TransferEffect.Warn warning) {
+            warnings.add(warning.what());
+        }
+    }
+
+    @Test
+    void oneCorrectPeerSuppliesAllTiersWithoutATimeout() {
+        complete();
+
+        assertEquals(0, nowMicros);
+        assertEquals(Set.of(1), suspects);
+    }
+
+    @Test
+    void scrubbingFindsReportsAndReplacesADamagedFile() {
+        complete();
+        Digest root = log.path(0).get(2); // of the second tile
+        own.archive().store().quarantine(root);
+        own.archive().store().put(root, root.bytes());
+
+        for (int i = 0; i < BLOCKS && repair.isComplete(); i++) {
+            repair.scrub(nowMicros);
+        }
+
+        complete();
+        assertTrue(warnings.stream().anyMatch(line -> line.contains(root + " damaged")), warnings.toString());
+    }
+}

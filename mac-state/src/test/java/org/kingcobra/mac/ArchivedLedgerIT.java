@@ -1,0 +1,96 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Identity;
+
+/** Four replicas in a folder, whose first hops are in one archive file each. */
+@Timeout(180)
+class ArchivedLedgerIT {
+    private static final Identity MINT = Identities.wellKnown("mint");
+
+    @TempDir
+    Path folder;
+
+    /** Room for large envelopes makes checkpoints frequent. */
+    private ReplicaGroup start() {
+        GroupOptions options =
+                GroupOptions.in(folder).withSettings(new GroupOptions.EngineSettings(30_000, 400, 64 << 20));
+        return Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE)));
+    }
+
+    private List<Path> archive() throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{64}"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static void damage(Path file) throws IOException {
+        Files.write(file, new byte[(int) Files.size(file)]);
+    }
+
+    private static void assertProved(Client client, int serial) {
+        CoinId coin = new CoinId(serial);
+        Trail trail = Trail.decode(client.execute(Ledger.TAG, LedgerCommands.trail(coin, 0))
+                        .result())
+                .toOptional()
+                .orElseThrow();
+        assertEquals("", trail.reasonAgainst(coin, trail.roots()));
+        assertEquals(List.of(), client.faults());
+    }
+
+    private static void orderUntil(Client client, BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            client.execute(Ledger.TAG, LedgerCommands.supply());
+        }
+    }
+
+    @Test
+    void lostFilesComeBackFromPeersAndNeverChangeAnAnswer() throws IOException {
+        try (ReplicaGroup group = start();
+                Client client = group.client(MINT)) {
+            client.execute(Ledger.TAG, LedgerCommands.mint(1, 1 << 18, MINT.id()));
+            orderUntil(
+                    client,
+                    () -> IntStream.range(0, 4)
+                            .allMatch(seat -> group.status(seat).sequence() > 60));
+        }
+        List<Path> files = archive();
+        assertEquals(4, files.size());
+        Files.delete(files.get(0));
+        damage(files.get(1));
+
+        try (ReplicaGroup group = start();
+                Client client = group.client(MINT)) {
+            assertProved(client, 1);
+            damage(files.get(3));
+            assertProved(client, 1_000);
+            // The query stops replica 3, unless scrubbing finds the damage first.
+            orderUntil(client, () -> Files.exists(Path.of(files.get(3) + ".damaged")));
+            group.crash(3);
+            group.restart(3);
+            assertProved(client, 2_000);
+            orderUntil(client, () -> files.stream().allMatch(Files::exists));
+        }
+        for (Path file : files) {
+            assertEquals(-1, Files.mismatch(files.get(2), file));
+        }
+    }
+}
