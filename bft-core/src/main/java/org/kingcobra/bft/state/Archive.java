@@ -86,7 +86,7 @@ public final class Archive {
 
     /** A whole file, verified; empty if it is missing or damaged. A damaged one is quarantined. */
     public Optional<ByteString> file(Digest root) {
-        ByteString file = readSome(root, 0, Tile.blocksAt(height) + (2 * MerkleLog.BLOCK_BYTES_MAX << height));
+        ByteString file = readSome(root, 0, Tile.blocksAt(height) + (MerkleLog.BLOCK_BYTES_MAX << (height + 1)));
         if (Tile.parse(file, height, root).isPresent()) {
             return Optional.of(file);
         }

@@ -77,7 +77,7 @@ class MerkleLogTest {
         List<Digest> path = log.path(2);
         for (int at = 0; at < intact.size(); at++) {
             byte[] damaged = intact.toByteArray();
-            damaged[at] ^= (byte) (1 << at % 8);
+            damaged[at] ^= (byte) (1 << (at % 8));
             archive.store().quarantine(root);
             archive.store().put(root, ByteString.copyFrom(damaged));
             try {

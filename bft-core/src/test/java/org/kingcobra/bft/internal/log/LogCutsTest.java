@@ -1,9 +1,5 @@
 package org.kingcobra.bft.internal.log;
 
-import org.kingcobra.bft.state.StateImage;
-import java.util.stream.Stream;
-import org.kingcobra.bft.state.Page;
-import org.kingcobra.bft.model.Digest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Recovered.Cut;
@@ -29,39 +26,51 @@ import org.kingcobra.bft.internal.order.LogRecord;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.wire.CutProto;
 import org.kingcobra.bft.internal.wire.SegmentProto;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
 
 /** Snapshots, and the log that is cut for them. */
 class LogCutsTest extends LogScene {
-@Test void aSnapshotInSlicesCountsOnlyWhenItIsWholeAndLosesNoRecord() {
-live();
-grow(1, 19);
-List<Page> pages = Stream.of("a", "b", "c").map(ByteString::copyFromUtf8).map(Page::of).toList();
-Recovered.Snapshot large = new Recovered.Snapshot(snapshot(20).checkpoint(), new StateImage(ByteString.EMPTY, pages));
+    @Test
+    void aSnapshotInSlicesCountsOnlyWhenItIsWholeAndLosesNoRecord() {
+        live();
+        grow(1, 19);
+        List<Page> pages = Stream.of("a", "b", "c")
+                .map(ByteString::copyFromUtf8)
+                .map(Page::of)
+                .toList();
+        Recovered.Snapshot large =
+                new Recovered.Snapshot(snapshot(20).checkpoint(), new StateImage(ByteString.EMPTY, pages));
 
-log.beginCheckpoint(large, 1);
-for (int slice = 1; slice < pages.size(); slice++) {
-assertFalse(log.isSliceDue());
-append(wrote(20 + slice));
-sync();
-Recovered crashed = ReplicaLog.open(storage.asAfterACrash(), Entries.SETTINGS).recovered();
-assertEquals(Optional.of(snapshot(10)), crashed.snapshot());
-assertTrue(crashed.records().containsAll(List.of(wrote(11), wrote(20 + slice))));
-assertTrue(log.isSliceDue());
-log.writeSlice(); }
+        log.beginCheckpoint(large, 1);
+        for (int slice = 1; slice < pages.size(); slice++) {
+            assertFalse(log.isSliceDue());
+            append(wrote(20 + slice));
+            sync();
+            Recovered crashed =
+                    ReplicaLog.open(storage.asAfterACrash(), Entries.SETTINGS).recovered();
+            assertEquals(Optional.of(snapshot(10)), crashed.snapshot());
+            assertTrue(crashed.records().containsAll(List.of(wrote(11), wrote(20 + slice))));
+            assertTrue(log.isSliceDue());
+            log.writeSlice();
+        }
 
-assertEquals(Optional.of(large), recover().snapshot()); }
+        assertEquals(Optional.of(large), recover().snapshot());
+    }
 
-@Test void noSnapshotIsWrittenBeforeTheArchiveFilesThatItNames() {
-live();
-storage.hasRoomFor(5_000);
-log.archive().put(Digest.ZERO, ByteString.copyFrom(new byte[6_000]));
+    @Test
+    void noSnapshotIsWrittenBeforeTheArchiveFilesThatItNames() {
+        live();
+        storage.hasRoomFor(5_000);
+        log.archive().put(Digest.ZERO, ByteString.copyFrom(new byte[6_000]));
 
-assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(10)));
-assertEquals(9, log.archive().read(Digest.ZERO, 0, 9).size());
-storage.hasRoomFor(6_000);
-assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(10)));
-assertEquals(9, open().archive().read(Digest.ZERO, 0, 9).size()); }
-
+        assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(10)));
+        assertEquals(9, log.archive().read(Digest.ZERO, 0, 9).size());
+        storage.hasRoomFor(6_000);
+        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(10)));
+        assertEquals(9, open().archive().read(Digest.ZERO, 0, 9).size());
+    }
 
     @Test
     void theLogIsCutAfterTheOlderOfTwoSnapshotsAndKeepsTheNewestStopAndLead() {
