@@ -1,5 +1,6 @@
 package org.kingcobra.cli.flow;
 
+import org.kingcobra.bft.state.ArchiveException;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Throwables;
@@ -150,7 +151,7 @@ final class PaymentSource {
         }
         try {
             readPath(input.get(), named);
-        } catch (IOException | MalformedStateException e) {
+        } catch (IOException | MalformedStateException | ArchiveException e) {
             throw TableFiles.unreadable(input.get(), e);
         }
         if (warnings > WARNINGS_MAX) {
