@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
@@ -180,7 +181,8 @@ public final class StoredGroup {
                 .forEach(all::add);
         ReplicaHost host =
                 new ReplicaHost(genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), all, rules);
-        if (history.snapshot.isPresent()) {
+        host.archive().keepIn(new ReadOnlyStorage(history.folder).archiveStore());
+if (history.snapshot.isPresent()) {
             host.restore(history.snapshot.get());
         }
         if (given.equals(services)) {
@@ -202,37 +204,4 @@ public final class StoredGroup {
         });
     }
 
-    private record ReadOnlyStorage(Path folder) implements Storage {
-        @Override
-        public Outcome append(String file, ByteString bytes) {
-            return Outcome.FAILED;
-        }
-
-        @Override
-        public void delete(String file) {
-            throw new UnsupportedOperationException("expected only reads of " + folder);
-        }
-
-        @Override
-        public SortedSet<String> files() {
-            try (Stream<Path> files = Files.list(folder)) {
-                return new TreeSet<>(
-                        files.map(file -> file.getFileName().toString()).toList());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        @Override
-        public ByteString read(String file) {
-            try {
-                Path path = folder.resolve(file);
-                return Files.exists(path)
-                        ? UnsafeByteOperations.unsafeWrap(Files.readAllBytes(path))
-                        : ByteString.EMPTY;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-    }
 }
