@@ -37,13 +37,16 @@ class ArchitectureTest {
     private static final String INTERNAL = ROOT + ".internal";
 
     /** The user API, and the service API beside it. */
-    private static final String[] API = {ROOT, ROOT + ".model", CRYPTO, ROOT + ".state", ROOT + ".verify"};
+    private static final String[] API = {
+        ROOT, ROOT + ".model", CRYPTO, ROOT + ".state", ROOT + ".time", ROOT + ".verify"
+    };
 
     /** Packages whose code must give equal effects for equal input, on every replica. */
     private static final String[] REPLICATED = {
         ROOT,
         ROOT + ".model..",
         ROOT + ".state..",
+        ROOT + ".time..",
         ROOT + ".verify..",
         INTERNAL + ".execution..",
         INTERNAL + ".order..",
@@ -56,6 +59,7 @@ class ArchitectureTest {
         ROOT,
         ROOT + ".model..",
         ROOT + ".state..",
+        ROOT + ".time..",
         ROOT + ".verify..",
         INTERNAL + ".execution..",
         INTERNAL + ".client..",
@@ -73,6 +77,7 @@ class ArchitectureTest {
             Map.entry(CRYPTO, ""),
             Map.entry(ROOT + ".state", "wire"),
             Map.entry(ROOT, "crypto state"),
+            Map.entry(ROOT + ".time", "bft state wire"),
             Map.entry(ROOT + ".verify", "bft crypto execution wire"),
             Map.entry(INTERNAL + ".wire", ""),
             Map.entry(INTERNAL + ".engine", "bft"),
@@ -240,7 +245,7 @@ class ArchitectureTest {
             .arePublic()
             .and()
             .areDeclaredInClassesThat()
-            .resideInAnyPackage(ROOT, ROOT + ".verify")
+            .resideInAnyPackage(ROOT, ROOT + ".time", ROOT + ".verify")
             .should(ArchCondition.from(DescribedPredicate.describe(
                     "name an internal type",
                     (JavaCodeUnit unit) ->

@@ -1,0 +1,24 @@
+package org.kingcobra.bft.time;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+/**
+ * An event's place in its process.
+ *
+ * @param process from 0
+ * @param number from 1, without gaps
+ */
+public record EventId(int process, long number) {
+    public EventId {
+        checkArgument(
+                process >= 0 && number >= 1,
+                "expected a process from 0 and a number from 1, got %s and %s",
+                process,
+                number);
+    }
+
+    @Override
+    public String toString() {
+        return process + "." + number;
+    }
+}

@@ -1,0 +1,113 @@
+package org.kingcobra.bft.time;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Splitter;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.time.CausalGraph.Edge;
+
+/**
+ * The three EventNet files of the design notes, read and written. Parsers accept any text and skip blank lines.
+ *
+ * <ul>
+ *   <li>vertices: {@code event - a,b,c - (a,b)#(b,c)}
+ *   <li>edges: {@code cause,effect}, also read in parentheses
+ *   <li>order: {@code index - event}, with consecutive indices from 0 or from 1
+ * </ul>
+ */
+public final class EventNetText {
+    private static final Pattern ORDER_LINE = Pattern.compile("(\\d{1,9}) - (.*)");
+
+    /** A line, counted from 1, and what was expected of it. The reason may quote the input. */
+    public record Refusal(int line, String reason) {}
+
+    /** The accepted lines in the order of the file, and all others. */
+    public record Lines<T>(List<T> accepted, List<Refusal> refused) {
+        public Lines {
+            accepted = List.copyOf(accepted);
+            refused = List.copyOf(refused);
+        }
+
+        /** Reads each line that is not blank, trimmed. The reader refuses one by throwing {@link IllegalArgumentException}. */
+        public static <T> Lines<T> parse(String text, Function<String, T> reader) {
+            List<T> accepted = new ArrayList<>();
+            List<Refusal> refused = new ArrayList<>();
+            Iterator<String> lines =
+                    text.substring(text.startsWith("\uFEFF") ? 1 : 0).lines().iterator();
+            for (int number = 1; lines.hasNext(); number++) {
+                String line = lines.next().trim();
+                try {
+                    if (!line.isEmpty()) {
+                        accepted.add(reader.apply(line));
+                    }
+                } catch (IllegalArgumentException e) {
+                    refused.add(new Refusal(number, String.valueOf(e.getMessage())));
+                }
+            }
+            return new Lines<>(accepted, refused);
+        }
+    }
+
+    private EventNetText() {}
+
+    /** Refuses the second line of an event. */
+    public static Lines<NetEvent> parseVertices(String text) {
+        Set<String> names = new TreeSet<>();
+        return Lines.parse(text, line -> {
+            NetEvent event = NetEvent.parse(line);
+            checkArgument(names.add(event.name()), "expected each event once, got '%s' again", event.name());
+            return event;
+        });
+    }
+
+    public static Lines<Edge> parseEdges(String text) {
+        return Lines.parse(text, line -> {
+            String pair = line.startsWith("(") && line.endsWith(")") ? line.substring(1, line.length() - 1) : line;
+            List<String> ends = Splitter.on(',').splitToList(pair);
+            checkArgument(ends.size() == 2, "expected cause,effect");
+            return new Edge(ends.get(0).trim(), ends.get(1).trim());
+        });
+    }
+
+    /** Refuses a line whose index does not follow the previous one. */
+    public static Lines<String> parseOrder(String text) {
+        int[] previous = {-1};
+        return Lines.parse(text, line -> {
+            Matcher fields = ORDER_LINE.matcher(line);
+            checkArgument(fields.matches(), "expected index - event");
+            int index = Integer.parseInt(fields.group(1));
+            int expected = previous[0] < 0 ? Math.min(index, 1) : previous[0] + 1;
+            previous[0] = index;
+            checkArgument(index == expected, "expected index %s, got %s", expected, index);
+            return NetEvent.of(fields.group(2).trim()).name();
+        });
+    }
+
+    public static String formatVertices(List<NetEvent> events) {
+        return lines(events.stream());
+    }
+
+    public static String formatEdges(List<Edge> edges) {
+        return lines(edges.stream());
+    }
+
+    /** The first index is 1 as in the notes' Python tool, or 0 as in their C++ tool. */
+    public static String formatOrder(List<String> order, int firstIndex) {
+        checkArgument(firstIndex == 0 || firstIndex == 1, "expected a first index of 0 or 1, got %s", firstIndex);
+        return lines(IntStream.range(0, order.size()).mapToObj(i -> (firstIndex + i) + " - " + order.get(i)));
+    }
+
+    private static String lines(Stream<?> lines) {
+        return lines.map(line -> line + "\n").collect(Collectors.joining());
+    }
+}

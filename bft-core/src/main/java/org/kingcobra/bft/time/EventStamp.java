@@ -1,0 +1,72 @@
+package org.kingcobra.bft.time;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The logical time of an event: its Lamport clock (Lamport, CACM 1978) and its vector clock (Fidge 1988; Mattern 1989).
+ * Two stamps of one net or graph decide offline whether one event happened before the other.
+ *
+ * @param process the sequence of events that this one belongs to, from 0
+ * @param lamport the number of events on the longest causal path that ends here, from 1
+ * @param vector for each process, how many of its events are this one or happened before it; zeros are left out
+ */
+public record EventStamp(int process, long lamport, SortedMap<Integer, Long> vector) {
+    /** Lamport's total order, which puts every cause before its effects: by Lamport clock, then by process. */
+    public static final Comparator<EventStamp> TOTAL_ORDER =
+            Comparator.comparingLong(EventStamp::lamport).thenComparingInt(EventStamp::process);
+
+    /** How one event stands to another. */
+    public enum Relation {
+        BEFORE,
+        AFTER,
+        CONCURRENT,
+        SAME
+    }
+
+    public EventStamp {
+        vector = ImmutableSortedMap.copyOf(vector);
+        checkArgument(lamport >= 1 && vector.containsKey(process), "expected clocks that count the event itself");
+    }
+
+    /** The stamp of a new event. The process's previous event must be among the causes or have happened before one. */
+    static EventStamp after(List<EventStamp> causes, int process) {
+        SortedMap<Integer, Long> vector = new TreeMap<>();
+        long lamport = 0;
+        for (EventStamp cause : causes) {
+            lamport = Math.max(lamport, cause.lamport);
+            cause.vector.forEach((other, count) -> vector.merge(other, count, Math::max));
+        }
+        vector.merge(process, 1L, Long::sum);
+        return new EventStamp(process, lamport + 1, vector);
+    }
+
+    public EventId id() {
+        return new EventId(process, count(process));
+    }
+
+    /** One component of the vector clock. */
+    public long count(int ofProcess) {
+        return vector.getOrDefault(ofProcess, 0L);
+    }
+
+    /** Whether a causal path leads from this event to the other. No event happened before itself. */
+    public boolean happenedBefore(EventStamp other) {
+        return lamport < other.lamport && count(process) <= other.count(process);
+    }
+
+    public Relation relationTo(EventStamp other) {
+        if (id().equals(other.id())) {
+            return Relation.SAME;
+        }
+        if (happenedBefore(other)) {
+            return Relation.BEFORE;
+        }
+        return other.happenedBefore(this) ? Relation.AFTER : Relation.CONCURRENT;
+    }
+}

@@ -1,0 +1,14 @@
+package org.kingcobra.bft.time;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+/**
+ * One net of events in a group.
+ *
+ * @param serial from 1; never used again, so a deleted net's history cannot be rewritten
+ */
+public record NetId(long serial) {
+    public NetId {
+        checkArgument(serial >= 1, "expected a serial number from 1, got %s", serial);
+    }
+}
