@@ -13,7 +13,7 @@ public record Sanction(ClientId target, Kind kind, long amount, long untilMicros
     public enum Kind {
         /** Money is taken, and nobody gets it. */
         FINE,
-        /** Commands to the market are refused, for a term. */
+        /** Commands to the market and joint transactions are refused, for a term. */
         REFUSAL,
         /** No arbiter any more, unless the authority enrols them again. */
         STRIKE_OFF,

@@ -2,6 +2,7 @@ package org.kingcobra.request;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
@@ -14,6 +15,7 @@ import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.EscrowRefunded;
 import org.kingcobra.mac.EscrowReleased;
+import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.request.Decoder.Step;
 
 /**
@@ -72,6 +74,9 @@ public final class RequestService implements Service {
     /** The ledger notices deadlines too; and it lets the parties end escrows, of which it cannot know that goods hang on them. */
     @Override
     public Reply on(DomainEvent event, Ordered cause, Context context) {
+        if (event instanceof JointTransaction.Committed trade) {
+            return admit(cause.client(), trade.transaction());
+        }
         if (event instanceof EscrowRefunded refund && refund.atDeadline()) {
             Payments.request(refund.id()).ifPresent(id -> market.requests().refunded(new Call(cause, context), id));
             return Reply.DONE;
@@ -79,6 +84,15 @@ public final class RequestService implements Service {
         return endedByAParty(event).flatMap(Payments::request).isPresent()
                 ? Reply.refused(MarketStatus.ESCROW_IS_A_REQUESTS)
                 : Reply.DONE;
+    }
+
+    /** A joint transaction is a trade, so a refused client may neither send nor sign one. */
+    private Reply admit(ClientId sender, JointTransaction trade) {
+        return Stream.concat(Stream.of(sender), trade.signers().stream())
+                .filter(this::isRefused)
+                .findFirst()
+                .map(party -> Reply.refused(MarketStatus.SERVICE_REFUSED, party + " may not trade"))
+                .orElse(Reply.DONE);
     }
 
     private static Optional<EscrowId> endedByAParty(DomainEvent event) {

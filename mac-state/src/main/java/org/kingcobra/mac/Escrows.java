@@ -43,9 +43,15 @@ final class Escrows {
      * out. Coins that are locked cannot back a second escrow, not even under another key.
      */
     long leastLocked() {
-        int half = state.configuration.budget().escrows() / 2;
+        return open.size() < state.configuration.budget().escrows() / 2 ? 1 : scarcePlaceValue();
+    }
+
+    /** More than two places' share of the supply. */
+    long scarcePlaceValue() {
         Supply supply = state.books.supply();
-        return open.size() < half ? 1 : (supply.minted() - supply.retired()) / half + 1;
+        return (supply.minted() - supply.retired())
+                        / (state.configuration.budget().escrows() / 2)
+                + 1;
     }
 
     /** Whether an escrow of this name that locks so much can be opened. */

@@ -6,16 +6,21 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.time.CausalGraph;
+import org.kingcobra.bft.time.EventNetText.Lines;
+import org.kingcobra.bft.time.EventNetText.Refusal;
+import org.kingcobra.bft.time.NetEvent;
 
 /**
  * The HyperLedger text format of the design notes, read and written. It is unrelated to the Hyperledger projects.
@@ -79,17 +84,6 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
         }
     }
 
-    /** A line, counted from 1, and what was expected of it. The reason may quote the input. */
-    public record Refusal(int line, String reason) {}
-
-    /** The content of an edges file. */
-    public record Edges(List<Edge> edges, List<Refusal> refused) {
-        public Edges {
-            edges = List.copyOf(edges);
-            refused = List.copyOf(refused);
-        }
-    }
-
     public HyperLedgerText {
         entries = List.copyOf(entries);
         refused = List.copyOf(refused);
@@ -109,9 +103,8 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
     }
 
     private static HyperLedgerText parse(String text, boolean strict) {
-        List<Entry> entries = new ArrayList<>();
         Map<UUID, Entry> newest = new TreeMap<>();
-        List<Refusal> refused = eachLine(text, line -> {
+        Lines<Entry> lines = Lines.parse(text, line -> {
             Entry entry = entry(line);
             UUID id = entry.coin.uuid();
             checkArgument(
@@ -129,16 +122,14 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
                         entry.buyer);
             }
             newest.put(id, entry);
-            entries.add(entry);
+            return entry;
         });
-        return new HyperLedgerText(entries, refused);
+        return new HyperLedgerText(lines.accepted(), lines.refused());
     }
 
     /** Reads any text as an edges file. */
-    public static Edges parseEdges(String text) {
-        List<Edge> edges = new ArrayList<>();
-        List<Refusal> refused = eachLine(text, line -> edges.add(edge(line)));
-        return new Edges(edges, refused);
+    public static Lines<Edge> parseEdges(String text) {
+        return Lines.parse(text, HyperLedgerText::edge);
     }
 
     /** The ledger file of these entries. */
@@ -158,21 +149,63 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
                 .reduce(BigInteger.ZERO, BigInteger::add);
     }
 
-    private static List<Refusal> eachLine(String text, Consumer<String> reader) {
-        List<Refusal> refused = new ArrayList<>();
-        Iterator<String> lines =
-                text.substring(text.startsWith("\uFEFF") ? 1 : 0).lines().iterator();
-        for (int number = 1; lines.hasNext(); number++) {
-            String line = lines.next().strip();
-            try {
-                if (!line.isEmpty()) {
-                    reader.accept(line);
-                }
-            } catch (IllegalArgumentException e) {
-                refused.add(new Refusal(number, String.valueOf(e.getMessage())));
+    /**
+     * One entry for each coin of a transaction. Its commodity is the first for which the payer receives a receipt, or else
+     * {@code payment}. The text has no place for quantities, signatures or barter.
+     *
+     * @param mint of the ledger, for the coins' UUIDs
+     * @param names how the parties are written
+     */
+    public static List<Entry> entriesOf(JointTransaction transaction, ClientId mint, Function<ClientId, String> names) {
+        List<Entry> entries = new ArrayList<>();
+        for (JointTransaction.Part part : transaction.parts()) {
+            String commodity = transaction.goodsFor(part.signer()).stream()
+                    .map(Goods::commodity)
+                    .findFirst()
+                    .orElse("payment");
+            for (JointTransaction.Payment payment : part.payments()) {
+                CoinText coin = new CoinText(payment.spend().coin().uuid(mint), payment.denomination());
+                entries.add(new Entry(
+                        commodity,
+                        Side.BUY,
+                        coin,
+                        names.apply(part.signer()),
+                        names.apply(payment.spend().receiver())));
             }
         }
-        return refused;
+        return entries;
+    }
+
+    /** The entries as EventNet vertices, named {@code number:commodity} with numbers from 1. */
+    public List<NetEvent> events() {
+        return IntStream.range(0, entries.size())
+                .mapToObj(i -> {
+                    Entry entry = entries.get(i);
+                    return new NetEvent(
+                            eventName(i),
+                            List.of(entry.buyer, entry.seller),
+                            List.of(new NetEvent.Interaction(entry.buyer, entry.seller)));
+                })
+                .toList();
+    }
+
+    /** The edges among {@link #events}: an entry follows the previous entry of its buyer and that of its seller. */
+    public List<CausalGraph.Edge> causes() {
+        List<CausalGraph.Edge> edges = new ArrayList<>();
+        Map<String, Integer> newest = new TreeMap<>();
+        for (int i = 0; i < entries.size(); i++) {
+            for (String party : List.of(entries.get(i).buyer, entries.get(i).seller)) {
+                Integer previous = newest.put(party, i);
+                if (previous != null && previous != i) {
+                    edges.add(new CausalGraph.Edge(eventName(previous), eventName(i)));
+                }
+            }
+        }
+        return edges.stream().distinct().toList();
+    }
+
+    private String eventName(int index) {
+        return (index + 1) + ":" + entries.get(index).commodity;
     }
 
     private static Entry entry(String line) {

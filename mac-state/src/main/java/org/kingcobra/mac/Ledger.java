@@ -44,6 +44,7 @@ public final class Ledger implements Service, StakeRegistry {
     private final EscrowDesk escrowDesk;
     private final Escrows escrows;
     private final SlipDesk slipDesk;
+    private final TransactionDesk transactionDesk;
     private final Reaper reaper;
     private final Retiring retiring;
     private final Fines fines;
@@ -63,6 +64,7 @@ public final class Ledger implements Service, StakeRegistry {
         escrows = new Escrows(state, space);
         escrowDesk = new EscrowDesk(state, rule, columns, escrows);
         slipDesk = new SlipDesk(state, rule, escrows, Ed25519.fastest());
+        transactionDesk = new TransactionDesk(state, rule, escrows, space);
         reaper = new Reaper(state, space);
         retiring = new Retiring(state, rule, columns, reaper);
         fines = new Fines(state, reaper);
@@ -122,6 +124,9 @@ public final class Ledger implements Service, StakeRegistry {
                         .match(
                                 slip -> slipDesk.redeem(slip, command, context),
                                 reason -> Reply.malformed("expected a payment slip"));
+            case LedgerCommand.COMMIT_FIELD_NUMBER,
+                    LedgerCommand.OUTCOME_FIELD_NUMBER,
+                    LedgerCommand.RECEIPTS_FIELD_NUMBER -> transactionDesk.apply(framed, command, context);
             case LedgerCommand.MINT_FIELD_NUMBER -> minting.mint(Mint.parseFrom(body), command);
             case LedgerCommand.REAP_FIELD_NUMBER ->
                 Reply.done(ByteString.copyFromUtf8(Integer.toString(reaper.reap())));
@@ -140,6 +145,7 @@ public final class Ledger implements Service, StakeRegistry {
     public void onTime(Ordered cause, Context context) {
         state.books.undone(); // as before a command
         state.onTime(cause.agreedTimeMicros());
+        transactionDesk.onTime(cause.agreedTimeMicros());
         escrowDesk.onTime(cause.agreedTimeMicros(), context);
         reaper.onTime(cause.agreedTimeMicros());
         state.books.balance();

@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.ledger.KeyNumbers;
 import org.kingcobra.mac.wire.BalanceQuery;
 import org.kingcobra.mac.wire.EscrowName;
@@ -15,6 +16,7 @@ import org.kingcobra.mac.wire.HoldingsQuery;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Mint;
 import org.kingcobra.mac.wire.Reap;
+import org.kingcobra.mac.wire.ReceiptsQuery;
 import org.kingcobra.mac.wire.Retire;
 import org.kingcobra.mac.wire.SupplyQuery;
 import org.kingcobra.mac.wire.TrailQuery;
@@ -198,6 +200,25 @@ public final class LedgerCommands {
     /** Brings a payment slip; to be signed by the receiver whom it names. */
     public static ByteString redeem(PaymentSlip slip) {
         return encode(LedgerCommand.newBuilder().setRedeem(slip.toMessage()));
+    }
+
+    /** Executes a joint transaction. Any client may send it, and pays for its work. */
+    public static ByteString commit(JointTransaction transaction) {
+        return encode(LedgerCommand.newBuilder().setCommit(transaction.encode()));
+    }
+
+    /** Asks for the name of a transaction's {@link JointTransaction.Outcome}. */
+    public static ByteString outcome(JointTransaction transaction) {
+        return encode(LedgerCommand.newBuilder().setOutcome(transaction.encode()));
+    }
+
+    /** Asks for a page of a holder's goods receipts, ascending by id; {@link Digest#ZERO} precedes all ids. */
+    public static ByteString receipts(ClientId holder, Digest after) {
+        ReceiptsQuery query = ReceiptsQuery.newBuilder()
+                .setHolder(holder.key())
+                .setAfter(after.bytes())
+                .build();
+        return encode(LedgerCommand.newBuilder().setReceipts(query.toByteString()));
     }
 
     private static ByteString encode(LedgerCommand.Builder command) {

@@ -16,8 +16,10 @@ import org.kingcobra.mac.wire.ConfigurationState;
  * @param supplyCap the most value that may exist at a time: retired coins make room for new ones
  * @param denominations the values that a coin may have, ascending
  * @param budget what holders may leave in the replicas' memory
+ * @param proofOfWork what the mint must compute for each new coin
  */
-public record LedgerConfiguration(ClientId mint, long supplyCap, List<Long> denominations, Budget budget) {
+public record LedgerConfiguration(
+        ClientId mint, long supplyCap, List<Long> denominations, Budget budget, ProofOfWork proofOfWork) {
     /**
      * What holders may leave in the replicas' memory. Each move of a coin leaves a hop of up to 32 bytes there for ever, so a coin may move
      * only so often in each period: the holder of k coins leaves at most k times that many hops. Periods begin at multiples of their
@@ -27,8 +29,9 @@ public record LedgerConfiguration(ClientId mint, long supplyCap, List<Long> deno
      *     participant counts as {@value LedgerState#NEWCOMER_MOVES}
      * @param periodMicros agreed time
      * @param escrows places for open escrows. Once half of them are taken, a new one locks coins of its payer worth more than two
-     *     places' share of the supply, so that nobody can fill them with small coins. What it locks beyond its value always comes back
-     * @param escrowMicros agreed time until the latest deadline that an escrow may have
+     *     places' share of the supply, so that nobody can fill them with small coins. What it locks beyond its value always comes back.
+     *     Goods receipts and the ids of recent joint transactions each have as many places
+     * @param escrowMicros agreed time until the latest deadline that an escrow may have, and the latest expiry of goods
      */
     public record Budget(int coinMoves, long periodMicros, int escrows, long escrowMicros) {
         static final int COIN_MOVES_MIN = 16;
@@ -67,16 +70,20 @@ public record LedgerConfiguration(ClientId mint, long supplyCap, List<Long> deno
                     .setPeriodMicros(configuration.budget.periodMicros)
                     .setEscrows(configuration.budget.escrows)
                     .setEscrowMicros(configuration.budget.escrowMicros)
+                    .setWorkDigits(configuration.proofOfWork.digits())
                     .build(),
             state -> new LedgerConfiguration(
                     new ClientId(state.getMint()),
                     state.getSupplyCap(),
                     state.getDenominationsList(),
                     new Budget(
-                            state.getCoinMoves(),
-                            state.getPeriodMicros(),
-                            state.getEscrows(),
-                            state.getEscrowMicros())));
+                            state.getCoinMoves(), state.getPeriodMicros(), state.getEscrows(), state.getEscrowMicros()),
+                    new ProofOfWork(state.getWorkDigits())));
+
+    /** Without proof of work. */
+    public LedgerConfiguration(ClientId mint, long supplyCap, List<Long> denominations, Budget budget) {
+        this(mint, supplyCap, denominations, budget, ProofOfWork.NONE);
+    }
 
     /** With the usual budget. */
     public LedgerConfiguration(ClientId mint, long supplyCap, List<Long> denominations) {
@@ -108,6 +115,11 @@ public record LedgerConfiguration(ClientId mint, long supplyCap, List<Long> deno
     public static LedgerConfiguration usual(ClientId mint, long supplyCap) {
         return new LedgerConfiguration(
                 mint, supplyCap, List.of(1L, 2L, 5L, 10L, 20L, 50L, 100L, 200L, 500L, 1_000L, 2_000L, 5_000L));
+    }
+
+    /** The same ledger with a mint that must prove work. */
+    public LedgerConfiguration with(ProofOfWork work) {
+        return new LedgerConfiguration(mint, supplyCap, denominations, budget, work);
     }
 
     ImmutableLongArray values() {

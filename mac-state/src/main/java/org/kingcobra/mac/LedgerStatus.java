@@ -50,6 +50,8 @@ public enum LedgerStatus implements Status {
     /** Serial numbers are consecutive. */
     SERIAL_NOT_NEXT(123),
     SUPPLY_CAP_EXCEEDED(124),
+    /** The ledger demands a {@link ProofOfWork} for each new coin; the answer says how many digits. */
+    WORK_NOT_PROVED(125),
 
     // escrow
     ESCROW_UNKNOWN(130),
@@ -75,6 +77,20 @@ public enum LedgerStatus implements Status {
     NOT_THE_RECEIVER(151),
     /** The payer gave a coin of the slip to somebody else. The answer is the evidence against them. */
     DOUBLE_SPEND(105),
+
+    // joint transactions; the first three and the deadline are checked before any coin
+    /** The terms name another group, or another ledger of this group. */
+    FOR_ANOTHER_LEDGER(160),
+    /** The transaction was executed before, perhaps at another party's request. */
+    ALREADY_COMMITTED(161),
+    /** A party has not signed these terms; the answer names it. */
+    SIGNATURE_MISSING(162),
+    /** The receipt was never issued, has expired, or went back to its issuer. */
+    RECEIPT_UNKNOWN(163),
+    /** A coin has another value than the terms state, or a receipt has other goods, another holder or another hop. */
+    NOT_AS_DESCRIBED(164),
+    /** Places for receipts are scarce, and the issuer cannot lock the deposit; the answer states the amount. */
+    TOO_MANY_RECEIPTS(165),
 
     // anything
     /** The state of this very large ledger was opened for a proof a moment ago; ask again in a second of agreed time. */

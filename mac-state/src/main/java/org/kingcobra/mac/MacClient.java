@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
@@ -24,6 +25,7 @@ import org.kingcobra.mac.wire.HoldReply;
 import org.kingcobra.mac.wire.HolderReply;
 import org.kingcobra.mac.wire.HoldingsReply;
 import org.kingcobra.mac.wire.MintReply;
+import org.kingcobra.mac.wire.ReceiptsReply;
 import org.kingcobra.mac.wire.SupplyReply;
 import org.kingcobra.mac.wire.TransferReply;
 
@@ -52,6 +54,20 @@ public final class MacClient {
                 LedgerCommands.mint(denomination, count, receiver),
                 MintReply.parser(),
                 reply -> new CoinId(reply.getFirstSerial()));
+    }
+
+    /**
+     * Issues coins on a ledger that demands proof of work. The search runs on the thread that completes the client's futures.
+     * If other coins are issued meanwhile, the answer is {@link LedgerStatus#SERIAL_ALREADY_MINTED}: call it again.
+     */
+    public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver, ProofOfWork work) {
+        return ask(LedgerCommands.supply(), SupplyReply.parser(), supply -> new CoinId(supply.getCoins() + 1))
+                .thenApply(next -> work.mintCommand(groupId(), next.orThrow(), denomination, count, receiver))
+                .thenCompose(command -> ask(command, MintReply.parser(), reply -> new CoinId(reply.getFirstSerial())));
+    }
+
+    Digest groupId() {
+        return client.groupId();
     }
 
     /** Handles of all free coins that the ledger says are mine, but for those in payments that have no answer yet. */
@@ -88,9 +104,42 @@ public final class MacClient {
                 .thenApply(answer -> answer.value().flatMap(found -> found));
     }
 
-    /** Starts to move several coins at once. */
+    /** Starts to move several coins and goods receipts at once, alone or with other parties. */
     public MacTransaction transaction() {
         return new MacTransaction(this);
+    }
+
+    /**
+     * Executes a transaction that all its parties have signed. It is safe to repeat, by any party: the answer is also done if
+     * the ledger remembers an earlier commit. A refusal concerns this attempt only. Ask for the {@link #outcome} before you pay again.
+     */
+    public CompletableFuture<Answer<Answer.Done>> commit(JointTransaction transaction) {
+        return submit(LedgerCommands.commit(transaction))
+                .thenApply(reply -> reply.isDone() || reply.is(LedgerStatus.ALREADY_COMMITTED)
+                        ? Answer.done(Answer.Done.DONE)
+                        : Answer.refused(Statuses.of(reply), reply.text()));
+    }
+
+    /** What became of a transaction, signed or not. The future fails if the terms name another ledger. */
+    public CompletableFuture<JointTransaction.Outcome> outcome(JointTransaction transaction) {
+        return submit(LedgerCommands.outcome(transaction))
+                .thenApply(reply ->
+                        JointTransaction.Outcome.valueOf(reply.orThrow().text()));
+    }
+
+    /** The goods receipts that this client holds, ascending by id. */
+    public CompletableFuture<List<GoodsReceipt>> receipts() {
+        return receiptsAfter(Digest.ZERO, new ArrayList<>());
+    }
+
+    private CompletableFuture<List<GoodsReceipt>> receiptsAfter(Digest after, List<GoodsReceipt> found) {
+        return submit(LedgerCommands.receipts(id(), after)).thenCompose(reply -> {
+            ReceiptsReply page = parse(ReceiptsReply.parser(), reply.orThrow().result());
+            page.getReceiptsList().forEach(receipt -> found.add(TransactionMessages.decode(receipt)));
+            return page.getMore()
+                    ? receiptsAfter(found.get(found.size() - 1).id(), found)
+                    : CompletableFuture.completedFuture(List.copyOf(found));
+        });
     }
 
     /**
@@ -312,6 +361,9 @@ public final class MacClient {
 
     private static <T> Answer<T> answer(Reply reply, Supplier<T> value) {
         LedgerStatus status = LedgerStatus.of(reply);
-        return new Answer<>(status, status.isDone() ? Optional.of(value.get()) : Optional.empty(), "");
+        return new Answer<>(
+                status,
+                status.isDone() ? Optional.of(value.get()) : Optional.empty(),
+                status.isDone() ? "" : reply.text());
     }
 }

@@ -1,22 +1,36 @@
 package org.kingcobra.mac;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.JointTransaction.Delivery;
+import org.kingcobra.mac.JointTransaction.Part;
+import org.kingcobra.mac.JointTransaction.Payment;
 
 /**
- * Several coins to several receivers in one command: a payment with its change, say. Paying takes the coins out of the hand;
- * nothing happens on the ledger before {@link #submit}. For one thread.
+ * One party's side of a transaction: what it gives, and what it expects in return. For one thread.
+ *
+ * <p>A party that only pays calls {@link #submit}. With goods or other signers, each party calls {@link #propose}.
+ * The proposals are combined by {@link JointTransaction#and}, each party calls {@link #sign}, and one calls {@link MacClient#commit}.
+ * Paying uses the coin's handle up. Nothing happens on the ledger before the transaction is submitted or committed.
  */
 public final class MacTransaction {
     private final MacClient purse;
     private final List<MacCoin> coins = new ArrayList<>();
     private final List<Spend> spends = new ArrayList<>();
+    private final List<Delivery> deliveries = new ArrayList<>();
+    private final List<Goods> expectedGoods = new ArrayList<>();
+    private long expectedValue;
+    private Optional<Part> proposed = Optional.empty();
     private boolean ended;
 
     MacTransaction(MacClient purse) {
@@ -25,10 +39,87 @@ public final class MacTransaction {
 
     /** Adds a coin, whose handle is used up. */
     public MacTransaction pay(MacCoin coin, ClientId receiver) {
-        checkState(!ended, "expected an open transaction");
+        checkNotProposed();
         spends.add(coin.take(receiver));
         coins.add(coin);
         return this;
+    }
+
+    /** Adds a new receipt for goods that this party owes as their issuer. */
+    public MacTransaction issue(Goods goods, ClientId receiver) {
+        checkNotProposed();
+        checkArgument(goods.issuer().equals(purse.id()), "expected %s as the issuer of %s", purse.id(), goods);
+        deliveries.add(new Delivery(goods, receiver, Optional.empty(), 0));
+        return this;
+    }
+
+    /** Adds a receipt that this party holds. Handing it to its issuer ends it. */
+    public MacTransaction handOver(GoodsReceipt receipt, ClientId receiver) {
+        checkNotProposed();
+        checkArgument(receipt.holder().equals(purse.id()), "expected %s as the holder of %s", purse.id(), receipt);
+        deliveries.add(new Delivery(receipt.goods(), receiver, Optional.of(receipt.id()), receipt.hop()));
+        return this;
+    }
+
+    /** Demands coins worth at least this much from the other parties. Demands add up. */
+    public MacTransaction expect(long value) {
+        checkNotProposed();
+        checkArgument(value >= 0, "expected a value of at least 0, got %s", value);
+        expectedValue = Math.addExact(expectedValue, value);
+        return this;
+    }
+
+    /** Demands one more receipt for exactly these goods from the other parties. */
+    public MacTransaction expect(Goods goods) {
+        checkNotProposed();
+        expectedGoods.add(goods);
+        return this;
+    }
+
+    private void checkNotProposed() {
+        checkState(!ended && proposed.isEmpty(), "expected an open transaction that is not proposed yet");
+    }
+
+    /**
+     * Fixes this party's part and returns it, unsigned, for the other parties. It binds nobody: {@link #cancel} still works.
+     *
+     * @param reference this party's name for the trade. Use a new one each time, because equal terms execute only once
+     * @param deadlineMicros agreed time from which the transaction can no longer be committed
+     * @throws IllegalArgumentException if the part breaks a rule of {@link Part} or a limit of {@link JointTransaction}
+     */
+    public JointTransaction propose(String reference, long deadlineMicros) {
+        checkNotProposed();
+        List<Payment> payments = IntStream.range(0, coins.size())
+                .mapToObj(i -> new Payment(spends.get(i), coins.get(i).denomination()))
+                .toList();
+        Part part = new Part(purse.id(), reference, deadlineMicros, payments, deliveries);
+        JointTransaction proposal = JointTransaction.of(purse.groupId(), List.of(part));
+        proposed = Optional.of(part);
+        return proposal;
+    }
+
+    /**
+     * Signs the combined terms, once. They must contain this party's proposal unchanged and meet all its demands.
+     * Store the result before you send it: after a crash, {@link MacClient#outcome} needs it.
+     * The coins are not locked. To withdraw, get one of them from {@link MacClient#coins} and {@link MacCoin#renew renew} it.
+     *
+     * @param signer the identity of this party's client
+     * @throws IllegalArgumentException if the terms are not acceptable; nothing is signed, and the transaction stays open
+     */
+    public JointTransaction sign(JointTransaction terms, Identity signer) {
+        checkState(!ended && proposed.isPresent(), "expected a transaction that is proposed and not yet signed");
+        checkArgument(signer.id().equals(purse.id()), "expected the identity of %s, got %s", purse.id(), signer.id());
+        checkArgument(terms.isFor(purse.groupId()), "expected terms for this group's ledger");
+        checkArgument(terms.parts().contains(proposed.get()), "expected terms that contain the proposal unchanged");
+        long value = terms.valueFor(purse.id());
+        checkArgument(value >= expectedValue, "expected coins worth %s, the terms give %s", expectedValue, value);
+        List<Goods> offered = new ArrayList<>(terms.goodsFor(purse.id()));
+        for (Goods goods : expectedGoods) {
+            checkArgument(offered.remove(goods), "expected a receipt for %s, the terms give %s", goods, offered);
+        }
+        JointTransaction signed = terms.signUnchecked(signer);
+        end();
+        return signed;
     }
 
     /**
@@ -47,6 +138,9 @@ public final class MacTransaction {
 
     private CompletableFuture<Moves> submit(ByteString payment) {
         checkState(!ended && !spends.isEmpty(), "expected an open transaction with coins to pay");
+        checkState(
+                proposed.isEmpty() && deliveries.isEmpty() && expectedGoods.isEmpty() && expectedValue == 0,
+                "expected a plain payment; with goods or demands, call propose, sign and commit");
         CompletableFuture<Reply> reply = purse.pay(spends, payment);
         end();
         return reply.thenApply(this::came);

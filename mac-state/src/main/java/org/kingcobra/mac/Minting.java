@@ -1,8 +1,11 @@
 package org.kingcobra.mac;
 
+import static org.kingcobra.bft.model.Invariants.check;
+
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopKind;
@@ -26,6 +29,12 @@ final class Minting {
             return Reply.refused(status);
         }
         int first = state.coins.count() + 1;
+        ProofOfWork work = state.configuration.proofOfWork();
+        if (work.digits() > 0 && !work.isProved(mint, new Digest(state.group(command)), first, state.work)) {
+            return Reply.refused(
+                    LedgerStatus.WORK_NOT_PROVED,
+                    "expected proof of work of " + work.digits() + " digits for each coin");
+        }
         int denomination = state.configuration.denominations().indexOf(mint.getDenomination());
         int holder = state.participants.register(new ClientId(mint.getReceiver()));
         HopHistory.Stamp stamp = new HopHistory.Stamp(command.sequence(), command.index());

@@ -5,8 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * This coin, at this hop, to this receiver: what its holder signs. Two of them with one coin and hop and different receivers prove
- * a double spend.
+ * This coin, at this hop, to this receiver: what its holder signs. Only a {@link PaymentSlip} makes it a promise.
  *
  * @param hop how often the coin has moved so far
  */

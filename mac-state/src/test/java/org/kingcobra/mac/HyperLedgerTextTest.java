@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.time.EventNetText.Refusal;
 
 class HyperLedgerTextTest {
     /** The four transactions of the design notes. */
@@ -21,7 +22,7 @@ class HyperLedgerTextTest {
     }
 
     private static List<Integer> refusedLines(HyperLedgerText read) {
-        return read.refused().stream().map(HyperLedgerText.Refusal::line).toList();
+        return read.refused().stream().map(Refusal::line).toList();
     }
 
     @Test
@@ -34,7 +35,7 @@ class HyperLedgerTextTest {
         assertEquals(edges, HyperLedgerText.formatEdges(read.entries()));
         assertEquals(
                 read.entries().stream().map(HyperLedgerText.Entry::edge).toList(),
-                HyperLedgerText.parseEdges(edges).edges());
+                HyperLedgerText.parseEdges(edges).accepted());
         assertEquals(
                 read,
                 HyperLedgerText.parse(

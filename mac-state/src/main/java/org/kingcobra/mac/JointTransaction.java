@@ -1,0 +1,318 @@
+package org.kingcobra.mac;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Utf8;
+import com.google.common.collect.Comparators;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.wire.SignedTransaction;
+
+/**
+ * The terms of a transaction among several parties, and their signatures so far. The ledger executes all parts or none, at most once.
+ * It is an immutable value that travels between processes as {@link #encode bytes}. {@link MacTransaction} proposes and signs it, and
+ * {@link MacClient#commit} executes it.
+ *
+ * <p>Each signature covers the group, the ledger and all parts. It is consent, not a promise: a signer may still spend its coins
+ * elsewhere. That aborts the transaction and is never evidence of a double spend.
+ */
+public final class JointTransaction {
+    public static final int SIGNERS_MAX = 16;
+
+    /** Coins in all parts together. */
+    public static final int COINS_MAX = 1_024;
+
+    /** Receipts issued or handed over in all parts together. */
+    public static final int RECEIPTS_MAX = 64;
+
+    public static final int REFERENCE_BYTES_MAX = 128;
+
+    /** More than the largest transaction takes. */
+    static final int BYTES_MAX = 96 << 10;
+
+    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra joint transaction 1");
+
+    /** A coin and its value, which the ledger checks: the receiver can rely on it. */
+    public record Payment(Spend spend, long denomination) {
+        public Payment {
+            checkArgument(
+                    denomination >= 1 && denomination <= LedgerConfiguration.DENOMINATION_MAX,
+                    "expected a denomination of 1 to %s, got %s",
+                    LedgerConfiguration.DENOMINATION_MAX,
+                    denomination);
+        }
+    }
+
+    /**
+     * A goods receipt for a receiver. The ledger checks that an existing receipt is for these goods.
+     *
+     * @param receipt the id of an existing receipt; empty if the signer issues a new one
+     * @param hop of the existing receipt; 0 for a new one
+     */
+    public record Delivery(Goods goods, ClientId receiver, Optional<Digest> receipt, long hop) {
+        public Delivery {
+            checkArgument(receipt.isPresent() ? hop >= 0 : hop == 0, "expected the receipt's hop, got %s", hop);
+        }
+    }
+
+    /**
+     * All that one party gives.
+     *
+     * @param reference the signer's own name for the trade, such as an order number; at most 128 bytes of UTF-8
+     * @param deadlineMicros agreed time at which the signer's consent ends; new receipts must not expire before it
+     */
+    public record Part(
+            ClientId signer, String reference, long deadlineMicros, List<Payment> payments, List<Delivery> deliveries) {
+        public Part {
+            payments = List.copyOf(payments);
+            deliveries = List.copyOf(deliveries);
+            checkArgument(
+                    Utf8.encodedLength(reference) <= REFERENCE_BYTES_MAX,
+                    "expected a reference of at most %s bytes",
+                    REFERENCE_BYTES_MAX);
+            checkArgument(deadlineMicros >= 1, "expected a deadline in agreed time, got %s", deadlineMicros);
+            for (Delivery delivery : deliveries) {
+                if (delivery.receipt.isEmpty()) {
+                    Goods goods = delivery.goods;
+                    checkArgument(goods.issuer().equals(signer), "expected %s as the issuer of %s", signer, goods);
+                    // The receipt prevents a replay, so it must last as long as the signatures.
+                    checkArgument(
+                            goods.expiryMicros() >= deadlineMicros,
+                            "expected an expiry no earlier than the deadline %s, got %s",
+                            deadlineMicros,
+                            goods);
+                }
+            }
+        }
+    }
+
+    /** What became of a transaction. The names are stable on the wire. */
+    public enum Outcome {
+        /** All parts were executed. */
+        COMMITTED,
+        /** Not executed so far. Anybody with all signatures may still commit it. */
+        PENDING,
+        /** Not executed, and it never will be: its deadline has passed, or a coin or receipt has moved on. */
+        ABORTED,
+        /** The ledger has forgotten whether it was executed. The trails say where its coins went. */
+        NOT_KNOWN
+    }
+
+    /** Announces a transaction to the services above the ledger. Each of them may refuse the whole command. */
+    public record Committed(JointTransaction transaction) implements DomainEvent {}
+
+    private final Digest ledger;
+    private final List<Part> parts;
+    private final List<ByteString> signatures;
+    private final ByteString terms;
+    private final Digest id;
+
+    /** @param signatures one for each part, empty where it is missing */
+    JointTransaction(Digest ledger, List<Part> parts, List<ByteString> signatures) {
+        this.ledger = ledger;
+        this.parts = List.copyOf(parts);
+        this.signatures = List.copyOf(signatures);
+        checkArgument(
+                !parts.isEmpty() && parts.size() <= SIGNERS_MAX,
+                "expected 1 to %s parts, got %s",
+                SIGNERS_MAX,
+                parts.size());
+        checkArgument(signatures.size() == parts.size(), "expected a place for each part's signature");
+        checkArgument(
+                Comparators.isInStrictOrder(signers(), Comparator.naturalOrder()),
+                "expected one part for each signer, in the order of their keys");
+        List<CoinId> coins =
+                payments().stream().map(payment -> payment.spend.coin()).toList();
+        List<Digest> receipts = deliveries().stream()
+                .flatMap(delivery -> delivery.receipt.stream())
+                .toList();
+        checkArgument(
+                coins.size() <= COINS_MAX && deliveries().size() <= RECEIPTS_MAX,
+                "expected at most %s coins and %s receipts",
+                COINS_MAX,
+                RECEIPTS_MAX);
+        checkArgument(
+                new TreeSet<>(coins).size() == coins.size() && new TreeSet<>(receipts).size() == receipts.size(),
+                "expected each coin and each receipt once");
+        terms = TransactionMessages.terms(ledger, parts);
+        id = Digest.hasher().addSized(DOMAIN).add(terms).digest();
+    }
+
+    /**
+     * An unsigned transaction for the ledger of a group. The order of the parts does not matter.
+     *
+     * @throws IllegalArgumentException if a signer, coin or receipt occurs twice, or a limit is exceeded
+     */
+    public static JointTransaction of(Digest group, List<Part> parts) {
+        return unsigned(ledgerId(group, Ledger.NAME), parts.stream());
+    }
+
+    private static JointTransaction unsigned(Digest ledger, Stream<Part> parts) {
+        List<Part> sorted = parts.sorted(Comparator.comparing(Part::signer)).toList();
+        return new JointTransaction(ledger, sorted, Collections.nCopies(sorted.size(), ByteString.EMPTY));
+    }
+
+    /** A mount name is unique in its group. */
+    static Digest ledgerId(Digest group, String mountName) {
+        return Digest.hasher()
+                .add(group)
+                .add(ByteString.copyFromUtf8(mountName))
+                .digest();
+    }
+
+    /**
+     * The parts of both proposals, unsigned. Parties that combine the same proposals in any order get the same transaction.
+     *
+     * @throws IllegalArgumentException if they are for different ledgers, or as {@link #of}
+     */
+    public JointTransaction and(JointTransaction other) {
+        checkArgument(ledger.equals(other.ledger), "expected a proposal for the same group and ledger");
+        return unsigned(ledger, Stream.concat(parts.stream(), other.parts.stream()));
+    }
+
+    /**
+     * Adds a signature without looking at the terms. For terms that came from another party, use {@link MacTransaction#sign}.
+     *
+     * @throws IllegalArgumentException if the signer has no part
+     */
+    public JointTransaction signUnchecked(Identity signer) {
+        int place = signers().indexOf(signer.id());
+        checkArgument(place >= 0, "expected one of the signers %s, got %s", signers(), signer.id());
+        List<ByteString> all = new ArrayList<>(signatures);
+        all.set(place, signer.sign(id));
+        return new JointTransaction(ledger, parts, all);
+    }
+
+    /**
+     * Takes the missing signatures from another copy, for parties that sign in parallel.
+     *
+     * @throws IllegalArgumentException if the copy has other terms
+     */
+    public JointTransaction withSignaturesOf(JointTransaction copy) {
+        checkArgument(id.equals(copy.id), "expected a copy of %s, got %s", this, copy);
+        return new JointTransaction(
+                ledger,
+                parts,
+                IntStream.range(0, parts.size())
+                        .mapToObj(i -> (hasValidSignature(i) ? signatures : copy.signatures).get(i))
+                        .toList());
+    }
+
+    /** The signers whose signature is absent or invalid. Verifies each signature, offline. */
+    public List<ClientId> missingSigners() {
+        return IntStream.range(0, parts.size())
+                .filter(i -> !hasValidSignature(i))
+                .mapToObj(i -> parts.get(i).signer)
+                .toList();
+    }
+
+    private boolean hasValidSignature(int part) {
+        return Ed25519.fastest().verify(parts.get(part).signer, id, signatures.get(part));
+    }
+
+    /** The digest of the terms, which each party signs. Signatures do not change it. */
+    public Digest id() {
+        return id;
+    }
+
+    /** Whether the terms name the ledger of this group. */
+    public boolean isFor(Digest group) {
+        return ledger.equals(ledgerId(group, Ledger.NAME));
+    }
+
+    Digest ledger() {
+        return ledger;
+    }
+
+    /** Ascending by signer. */
+    public List<Part> parts() {
+        return parts;
+    }
+
+    public List<ClientId> signers() {
+        return parts.stream().map(Part::signer).toList();
+    }
+
+    /** The earliest deadline of any part. */
+    public long deadlineMicros() {
+        return parts.stream().mapToLong(Part::deadlineMicros).min().orElseThrow();
+    }
+
+    List<Payment> payments() {
+        return parts.stream().flatMap(part -> part.payments.stream()).toList();
+    }
+
+    List<Delivery> deliveries() {
+        return parts.stream().flatMap(part -> part.deliveries.stream()).toList();
+    }
+
+    /** The value of the coins that a party receives from the others. */
+    public long valueFor(ClientId party) {
+        return others(party)
+                .flatMap(part -> part.payments.stream())
+                .filter(payment -> payment.spend.receiver().equals(party))
+                .mapToLong(Payment::denomination)
+                .sum();
+    }
+
+    /** The goods whose receipts a party receives from the others. */
+    public List<Goods> goodsFor(ClientId party) {
+        return others(party)
+                .flatMap(part -> part.deliveries.stream())
+                .filter(delivery -> delivery.receiver.equals(party))
+                .map(Delivery::goods)
+                .toList();
+    }
+
+    private Stream<Part> others(ClientId party) {
+        return parts.stream().filter(part -> !part.signer.equals(party));
+    }
+
+    /** The {@code SignedTransaction} message of {@code transaction.proto}. */
+    public ByteString encode() {
+        return SignedTransaction.newBuilder()
+                .setTerms(terms)
+                .addAllSignatures(signatures)
+                .build()
+                .toByteString();
+    }
+
+    /** Returns the transaction, or why the bytes are none. Accepts only the canonical encoding, and verifies no signature. */
+    public static Decoded<JointTransaction> decode(ByteString bytes) {
+        try {
+            return Decoded.valid(TransactionMessages.transaction(bytes));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return Decoded.invalid("expected a joint transaction: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof JointTransaction that && id.equals(that.id) && signatures.equals(that.signatures);
+    }
+
+    @Override
+    public int hashCode() {
+        return id.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "transaction " + id.abbreviated() + " of " + signers();
+    }
+}

@@ -1,0 +1,110 @@
+package org.kingcobra.mac;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.wire.Mint;
+
+/**
+ * An optional mint policy: each new coin needs a nonce whose SHA-256 digest begins with so many hexadecimal digits {@code f}.
+ * It only limits the rate of minting. The mint's key still authorises every coin.
+ *
+ * <p>The design notes draw random UUIDs until one begins with {@code ff}, which nobody can verify. Here the digest covers group,
+ * serial number and denomination, as in Hashcash (Back, 2002). The attempts are still geometric, with a mean of 16^digits.
+ *
+ * @param digits 0 to {@value #DIGITS_MAX}; the notes use 2
+ */
+public record ProofOfWork(int digits) {
+    public static final int DIGITS_MAX = 12;
+
+    /** Coins that one command can issue with their proofs. */
+    public static final int COINS_MAX = 16_384;
+
+    public static final ProofOfWork NONE = new ProofOfWork(0);
+
+    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra proof of work 1");
+    private static final int DIGIT_BITS = 4;
+
+    /** To verify one nonce. */
+    private static final int NONCE_STEPS = 64;
+
+    public ProofOfWork {
+        checkArgument(digits >= 0 && digits <= DIGITS_MAX, "expected 0 to %s digits, got %s", DIGITS_MAX, digits);
+    }
+
+    /** Searches for the coin's smallest valid nonce from 1, which is also the number of attempts. */
+    public long solve(Digest group, CoinId coin, long denomination) {
+        Puzzle puzzle = new Puzzle(group, coin.serial(), denomination);
+        long nonce = 1;
+        while (puzzle.digits(nonce) < digits) {
+            nonce++;
+        }
+        return nonce;
+    }
+
+    /**
+     * Does the work for 1 to {@value #COINS_MAX} coins and returns the mint's command.
+     *
+     * @param first must be the ledger's next serial number when the command executes
+     */
+    public ByteString mintCommand(Digest group, CoinId first, long denomination, int count, ClientId receiver) {
+        checkArgument(count >= 1 && count <= COINS_MAX, "expected 1 to %s coins, got %s", COINS_MAX, count);
+        ByteBuffer nonces = ByteBuffer.allocate(count * Long.BYTES);
+        for (int i = 0; i < count; i++) {
+            nonces.putLong(solve(group, new CoinId(first.serial() + i), denomination));
+        }
+        return LedgerCommand.newBuilder()
+                .setMint(Mint.newBuilder()
+                        .setDenomination(denomination)
+                        .setCount(count)
+                        .setReceiver(receiver.key())
+                        .setFirstSerial(first.serial())
+                        .setNonces(ByteString.copyFrom(nonces.flip())))
+                .build()
+                .toByteString();
+    }
+
+    boolean isProved(Mint mint, Digest group, long firstSerial, WorkMeter work) {
+        if (mint.getCount() > COINS_MAX || mint.getNonces().size() != mint.getCount() * Long.BYTES) {
+            return false;
+        }
+        work.spend((long) NONCE_STEPS * mint.getCount());
+        ByteBuffer nonces = mint.getNonces().asReadOnlyByteBuffer();
+        for (int i = 0; i < mint.getCount(); i++) {
+            if (new Puzzle(group, firstSerial + i, mint.getDenomination()).digits(nonces.getLong()) < digits) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The search space of one coin. */
+    private static final class Puzzle {
+        private final MessageDigest sha256 = Digest.newSha256();
+        private final ByteBuffer input = ByteBuffer.allocate(Digest.BYTES + Long.BYTES);
+
+        Puzzle(Digest group, long serial, long denomination) {
+            Digest.hasher()
+                    .addSized(DOMAIN)
+                    .add(group)
+                    .add(serial)
+                    .add(denomination)
+                    .digest()
+                    .bytes()
+                    .copyTo(input);
+        }
+
+        int digits(long nonce) {
+            input.putLong(Digest.BYTES, nonce);
+            sha256.update(input.rewind());
+            return Long.numberOfLeadingZeros(~Longs.fromByteArray(sha256.digest())) / DIGIT_BITS;
+        }
+    }
+}
