@@ -3,6 +3,7 @@ package org.kingcobra.request;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,26 @@ public record LegacyImport(
             reading.record(file.substring(from, Math.min(from + RECORD_BYTES, file.size())));
         }
         return reading.end();
+    }
+
+    /**
+     * The applied records of a file in the same format, with their text unchanged and zeros after it.
+     *
+     * @throws IllegalArgumentException as {@link #of}
+     */
+    public static ByteString clean(ByteString file) {
+        LegacyImport read = of(file);
+        BitSet refused = new BitSet();
+        read.duplicates.forEach(duplicate -> refused.set(duplicate.record));
+        read.malformed.forEach(malformed -> refused.set(malformed.record));
+        byte[] clean = new byte[read.applied.size() * RECORD_BYTES];
+        int record = -1;
+        for (int at = 0; at < clean.length; at += RECORD_BYTES) {
+            record = refused.nextClearBit(record + 1);
+            ByteString bytes = file.substring(record * RECORD_BYTES, (record + 1) * RECORD_BYTES);
+            bytes.substring(0, Reading.textLength(bytes)).copyTo(clean, at);
+        }
+        return ByteString.copyFrom(clean);
     }
 
     /** How often a message of this name stands in the file. */

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * A message in the old text form: {@code REQUEST#<hex>#<t1>:<t2>#<body> $$}, of which later files leave out the third
- * {@code #}, and {@code REPLY#<hex>#<t1>:<t2> :--- <body>} (MISSION 3.7).
+ * {@code #}, and {@code REPLY#<hex>#<t1>:<t2> :--- <body>}.
  */
 public record LegacyMessage(MessageHeader.Kind kind, LegacyId id, String body) {
     /** A reply has the id of its request. */

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.kingcobra.bench.cost.ArbiterCosts;
 import org.kingcobra.bench.cost.CostTable;
+import org.kingcobra.bench.cost.EventNetCosts;
 import org.kingcobra.bench.cost.FusionCosts;
 import org.kingcobra.bench.cost.LedgerCosts;
 import org.kingcobra.bench.cost.MarketCosts;
+import org.kingcobra.bench.cost.TransactionCosts;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
 import picocli.CommandLine.Command;
@@ -42,6 +44,9 @@ final class CostsCommand implements Callable<Integer> {
         List<CostTable.Cost> costs = CostTable.measure(
                 List.of(
                         LedgerCosts.COMMANDS,
+                        TransactionCosts.COMMANDS,
+                        TransactionCosts.WITH_PROOF_OF_WORK,
+                        EventNetCosts.COMMANDS,
                         FusionCosts.COMMANDS,
                         MarketCosts.COMMANDS,
                         ArbiterCosts.COMMANDS,

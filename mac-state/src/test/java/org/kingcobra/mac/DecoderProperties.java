@@ -15,6 +15,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
@@ -32,6 +33,10 @@ class DecoderProperties {
             LedgerCommands.release(new EscrowId(2, ByteString.copyFromUtf8("e"))),
             LedgerCommands.refund(new EscrowId(2, ByteString.copyFromUtf8("e"))),
             LedgerCommands.retire(List.of(Cast.spend(1, 0, Cast.BOB))),
+            LedgerCommands.outcome(Trades.terms(
+                    Trades.paying(Cast.BOB, Cast.spend(3, 0, Cast.ALICE), 100),
+                    Trades.issuing(Trades.TEA, Cast.BOB, "", 1))),
+            LedgerCommands.receipts(Cast.BOB.id(), Digest.ZERO),
             LedgerCommands.balances(List.of(Cast.BOB.id())),
             LedgerCommands.holders(List.of(new CoinId(3))),
             LedgerCommands.holdings(Cast.BOB.id(), 1),

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
@@ -97,6 +98,14 @@ class TransferTest {
         cast.transfers(BOB, spend(1, 1, CAROL));
         refused(LedgerStatus.ALREADY_TRANSFERRED, spend(1, 0, BOB));
         cast.refused(LedgerStatus.ALREADY_TRANSFERRED, ALICE, toNumber(1, 0, 2));
+    }
+
+    @Test
+    void ofThreeTransfersOfOneCoinByOneOwnerExactlyOneSucceeds() {
+        List<LedgerStatus> statuses = Stream.of(BOB, BOB, CAROL)
+                .map(receiver -> LedgerStatus.of(cast.transfers(ALICE, spend(1, 0, receiver))))
+                .toList();
+        assertEquals(List.of(LedgerStatus.DONE, LedgerStatus.ALREADY_TRANSFERRED, LedgerStatus.HOP_GONE_BY), statuses);
     }
 
     @Test

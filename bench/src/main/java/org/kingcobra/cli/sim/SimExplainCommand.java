@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;

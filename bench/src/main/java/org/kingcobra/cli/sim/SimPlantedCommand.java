@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.sim.PlantedSearch.Outcome;
 import org.kingcobra.planted.PlantedBug;

@@ -211,6 +211,11 @@ final class SimRuns {
         }
 
         @Override
+        public boolean signsDocuments() {
+            return own.signsDocuments();
+        }
+
+        @Override
         public Workload sized(Size size) {
             List<Workload> sized =
                     copies.stream().map(workload -> workload.sized(size)).toList();

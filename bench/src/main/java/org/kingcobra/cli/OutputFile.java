@@ -1,27 +1,30 @@
-package org.kingcobra.cli.sim;
+package org.kingcobra.cli;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.kingcobra.cli.SafeText;
-import org.kingcobra.cli.UsageException;
 
 /** A file that the user names, to be written. */
-final class OutputFile {
+public final class OutputFile {
     private OutputFile() {}
 
     /** To be called before the work begins whose result the file is to hold. */
-    static void check(Path file) throws UsageException {
+    public static void check(Path file) throws UsageException {
         Optional<String> obstacle = obstacle(file);
         if (obstacle.isPresent()) {
             throw refusal(file, obstacle.get());
         }
     }
 
-    static void write(Path file, String text) throws UsageException {
+    public static void write(Path file, String text) throws UsageException {
+        write(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static void write(Path file, byte[] bytes) throws UsageException {
         try {
-            Files.writeString(file, text);
+            Files.write(file, bytes);
         } catch (IOException e) {
             throw refusal(file, obstacle(file).orElse(String.valueOf(e.getMessage())));
         }

@@ -1,0 +1,123 @@
+package org.kingcobra.bench.cost;
+
+import static org.kingcobra.bench.cost.ServiceCosts.Asked.often;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.kingcobra.bench.cost.ServiceCosts.Asked;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Goods;
+import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.JointTransaction.Delivery;
+import org.kingcobra.mac.JointTransaction.Part;
+import org.kingcobra.mac.JointTransaction.Payment;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.ProofOfWork;
+import org.kingcobra.mac.Spend;
+
+/** The ledger's rows for joint transactions, goods receipts and proof of work. */
+public final class TransactionCosts {
+    private static final Identity EVE = Identities.wellKnown("costs eve");
+    private static final long DEADLINE_MICROS = 60_000_000;
+    private static final LedgerConfiguration LEDGER = LedgerConfiguration.usual(EVE.id(), Long.MAX_VALUE);
+    private static final ProofOfWork WORK = new ProofOfWork(1);
+
+    public static final ServiceCosts COMMANDS = new ServiceCosts("ledger", Ledger.mount(LEDGER))
+            .add("joint: commit, 16 signers", replica -> commits(64, TransactionCosts::ofManySigners))
+            .add("joint: commit, 1,024 coins", replica -> {
+                mint(replica);
+                return commits(64, TransactionCosts::ofManyCoins);
+            })
+            .add("joint: commit, 64 receipts", replica -> commits(256, TransactionCosts::ofManyReceipts))
+            .add("joint: outcome", replica -> {
+                mint(replica);
+                return often(EVE, Ledger.TAG, LedgerCommands.outcome(ofManyCoins(0)));
+            })
+            .add("joint: receipts", replica -> {
+                commits(8, TransactionCosts::ofManyReceipts)
+                        .commands()
+                        .forEach(command ->
+                                replica.execute(EVE, Ledger.TAG, command).orThrow());
+                return often(EVE, Ledger.TAG, LedgerCommands.receipts(EVE.id(), Digest.ZERO));
+            });
+
+    public static final ServiceCosts WITH_PROOF_OF_WORK = new ServiceCosts("ledger", Ledger.mount(LEDGER.with(WORK)))
+            .add(
+                    "mint with proof of work",
+                    replica -> new Asked(
+                            EVE,
+                            Ledger.TAG,
+                            IntStream.range(0, 8)
+                                    .mapToObj(i -> WORK.mintCommand(
+                                            ServiceHarness.groupId(), new CoinId(1 + i * 4_096L), 1, 4_096, EVE.id()))
+                                    .toList()));
+
+    private TransactionCosts() {}
+
+    private static void mint(ServiceHarness replica) {
+        replica.execute(EVE, Ledger.TAG, LedgerCommands.mint(1, 1 << 16, EVE.id()))
+                .orThrow();
+    }
+
+    private static Asked commits(int count, IntFunction<JointTransaction> transaction) {
+        return new Asked(
+                EVE,
+                Ledger.TAG,
+                IntStream.range(0, count)
+                        .mapToObj(transaction)
+                        .map(LedgerCommands::commit)
+                        .toList());
+    }
+
+    private static JointTransaction ofManySigners(int number) {
+        List<Identity> signers = IntStream.range(0, JointTransaction.SIGNERS_MAX)
+                .mapToObj(i -> Identities.wellKnown("costs signer " + number + " " + i))
+                .toList();
+        return signed(
+                signers,
+                signers.stream().map(signer -> issuing(signer, number, 1)).toList());
+    }
+
+    private static JointTransaction ofManyReceipts(int number) {
+        return signed(List.of(EVE), List.of(issuing(EVE, number, JointTransaction.RECEIPTS_MAX)));
+    }
+
+    /** Each coin goes to a new key. */
+    private static JointTransaction ofManyCoins(int number) {
+        List<Payment> payments = LongStream.rangeClosed(1, JointTransaction.COINS_MAX)
+                .map(i -> (long) number * JointTransaction.COINS_MAX + i)
+                .mapToObj(coin -> new Spend(
+                        new CoinId(coin),
+                        0,
+                        new ClientId(Digest.hasher().add(coin).digest().bytes())))
+                .map(spend -> new Payment(spend, 1))
+                .toList();
+        return signed(List.of(EVE), List.of(new Part(EVE.id(), "", DEADLINE_MICROS, payments, List.of())));
+    }
+
+    private static Part issuing(Identity issuer, int number, int receipts) {
+        Delivery delivery =
+                new Delivery(new Goods(issuer.id(), "x".repeat(64), 1, DEADLINE_MICROS), EVE.id(), Optional.empty(), 0);
+        return new Part(
+                issuer.id(), "order " + number, DEADLINE_MICROS, List.of(), Collections.nCopies(receipts, delivery));
+    }
+
+    private static JointTransaction signed(List<Identity> signers, List<Part> parts) {
+        JointTransaction transaction = JointTransaction.of(ServiceHarness.groupId(), parts);
+        for (Identity signer : signers) {
+            transaction = transaction.signUnchecked(signer);
+        }
+        return transaction;
+    }
+}

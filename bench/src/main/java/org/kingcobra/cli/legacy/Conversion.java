@@ -1,0 +1,224 @@
+package org.kingcobra.cli.legacy;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.google.common.base.Joiner;
+import com.google.common.base.Strings;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.time.EventNetText.Lines;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** One run of a command that reads old files: its inputs, its outputs, and one report that prints as text or as JSON. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class Conversion {
+    private static final int FILE_BYTES_MAX = 64 << 20;
+    private static final int SCHEMA_VERSION = 1;
+
+    /** Wider cells do not widen their column. */
+    private static final int COLUMN_CHARACTERS_MAX = 64;
+
+    /** Cells are strings, numbers, booleans, or lists and maps of them. */
+    record Table(List<String> columns, List<List<Object>> rows) {
+        void add(Object... cells) {
+            rows.add(List.of(cells));
+        }
+    }
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(names = "--json", description = "one JSON object")
+    private boolean json;
+
+    private final List<Path> files = new ArrayList<>();
+    private final Map<Path, ByteString> outputs = new LinkedHashMap<>();
+    private final Map<String, Object> summary = new LinkedHashMap<>();
+    private final Map<String, Table> tables = new LinkedHashMap<>();
+
+    ByteString read(Path file) throws UsageException {
+        files.add(file);
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+            if (bytes.length > FILE_BYTES_MAX) {
+                throw unusable(file, "it exceeds " + FILE_BYTES_MAX + " bytes; split it");
+            }
+            return ByteString.copyFrom(bytes);
+        } catch (IOException e) {
+            throw unusable(file, e instanceof NoSuchFileException ? "it does not exist" : "expected a readable file");
+        }
+    }
+
+    String readText(Path file) throws UsageException {
+        ByteString bytes = read(file);
+        if (!bytes.isValidUtf8()) {
+            throw unusable(file, "expected text in UTF-8");
+        }
+        return bytes.toStringUtf8();
+    }
+
+    /** Plans an output, if the user asked for it. Nothing is written before all outputs are checked. */
+    void write(Optional<Path> wanted, Supplier<ByteString> content) throws UsageException {
+        if (wanted.isPresent()) {
+            Path file = wanted.get();
+            OutputFile.check(file);
+            if (files.stream().anyMatch(other -> isSame(file, other))) {
+                throw unusable(file, "this command already reads or writes it; choose another output");
+            }
+            files.add(file);
+            outputs.put(file, content.get());
+        }
+    }
+
+    void writeText(Optional<Path> wanted, Supplier<String> content) throws UsageException {
+        write(wanted, () -> ByteString.copyFromUtf8(content.get()));
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException notCreatedYet) {
+            return one.toAbsolutePath()
+                    .normalize()
+                    .equals(other.toAbsolutePath().normalize());
+        }
+    }
+
+    private static UsageException unusable(Path file, String reason) {
+        return new UsageException("cannot use " + SafeText.line(file.toString()) + ": " + reason);
+    }
+
+    /** Names are in lower camel case, as JSON has them. */
+    void summarise(String name, Object value) {
+        summary.put(name, value);
+    }
+
+    Table table(String name, String... columns) {
+        return tables.computeIfAbsent(name, unused -> new Table(List.of(columns), new ArrayList<>()));
+    }
+
+    /** Refused lines of text files. */
+    Table refusals() {
+        return table("refusals", "file", "line", "reason");
+    }
+
+    /** Reports the refused lines of a file and returns the others. */
+    <T> List<T> accept(String file, Lines<T> lines) {
+        lines.refused().forEach(refusal -> refusals().add(file, refusal.line(), refusal.reason()));
+        return lines.accepted();
+    }
+
+    /** Writes the outputs and prints the report. Returns the exit status: 1 if one of the given tables has rows. */
+    int finish(Table... faults) throws UsageException, IOException {
+        for (Map.Entry<Path, ByteString> output : outputs.entrySet()) {
+            OutputFile.write(output.getKey(), output.getValue().toByteArray());
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            printJson(out);
+        } else {
+            summary.forEach((name, value) -> out.print(words(name) + ": " + text(value) + "\n"));
+            tables.forEach((name, table) -> printTable(out, name, table));
+        }
+        out.flush();
+        return Stream.of(faults).allMatch(table -> table.rows.isEmpty()) ? ExitCode.OK : ExitCode.FOUND_WRONG;
+    }
+
+    private static void printTable(PrintWriter out, String name, Table table) {
+        if (table.rows.isEmpty()) {
+            return;
+        }
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(table.columns.stream().map(Conversion::words).toList());
+        table.rows.forEach(row -> lines.add(row.stream().map(Conversion::text).toList()));
+        int[] widths = new int[table.columns.size()];
+        lines.forEach(line -> Arrays.setAll(
+                widths,
+                i -> Math.max(
+                        widths[i], Math.min(COLUMN_CHARACTERS_MAX, line.get(i).length()))));
+        out.print("\n" + words(name) + "\n");
+        for (List<String> line : lines) {
+            String cells = IntStream.range(0, widths.length)
+                    .mapToObj(i -> "  " + Strings.padEnd(line.get(i), widths[i], ' '))
+                    .collect(Collectors.joining());
+            out.print(cells.stripTrailing() + "\n");
+        }
+    }
+
+    private static String words(String name) {
+        return name.replaceAll("(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+    }
+
+    private static String text(Object value) {
+        return SafeText.line(value instanceof List<?> list ? Joiner.on(", ").join(list) : value.toString());
+    }
+
+    private void printJson(PrintWriter out) throws IOException {
+        JsonFactory factory = JsonFactory.builder()
+                .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+                .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+                .build();
+        try (JsonGenerator generator = factory.createGenerator(out)) {
+            generator.writeStartObject();
+            generator.writeStringField("schema", "kingcobra." + spec.name());
+            generator.writeNumberField("version", SCHEMA_VERSION);
+            writeField(generator, "summary", summary);
+            for (Map.Entry<String, Table> table : tables.entrySet()) {
+                generator.writeArrayFieldStart(table.getKey());
+                for (List<Object> row : table.getValue().rows) {
+                    generator.writeStartObject();
+                    for (int i = 0; i < row.size(); i++) {
+                        writeField(generator, table.getValue().columns.get(i), row.get(i));
+                    }
+                    generator.writeEndObject();
+                }
+                generator.writeEndArray();
+            }
+            generator.writeEndObject();
+        }
+        out.print('\n');
+    }
+
+    private static void writeField(JsonGenerator generator, String name, Object value) throws IOException {
+        generator.writeFieldName(name);
+        if (value instanceof Map<?, ?> map) {
+            generator.writeStartObject();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                writeField(generator, entry.getKey().toString(), entry.getValue());
+            }
+            generator.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            generator.writeStartArray();
+            for (Object element : list) {
+                generator.writeObject(element);
+            }
+            generator.writeEndArray();
+        } else {
+            generator.writeObject(value);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package org.kingcobra.cli.legacy;
+
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.kingcobra.bft.time.EventNetText;
+import org.kingcobra.bft.time.EventNetText.Lines;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.legacy.Conversion.Table;
+import org.kingcobra.mac.CoinText;
+import org.kingcobra.mac.HyperLedgerText;
+import org.kingcobra.mac.HyperLedgerText.Edge;
+import org.kingcobra.mac.HyperLedgerText.Entry;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "import-ledger",
+        description = "Reads a ledger in the design notes' HyperLedger text and checks who could spend each coin.",
+        mixinStandardHelpOptions = true,
+        footer = {"", "Exit status: 1 if a line is refused or the edges file differs."})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class ImportLedgerCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "FILE",
+            description = "lines of commodity:buy:#uuid:denomination - buyer,seller - (buyer,seller)#")
+    private Path input;
+
+    @Option(names = "--edges", paramLabel = "FILE", description = "an edges file to compare with the accepted lines")
+    private Optional<Path> edges = Optional.empty();
+
+    @Option(names = "--strict", description = "refuses coin ids that are no UUIDs by RFC 9562")
+    private boolean strict;
+
+    @Option(names = "--write-ledger", paramLabel = "FILE", description = "writes the accepted lines")
+    private Optional<Path> ledgerOutput = Optional.empty();
+
+    @Option(names = "--write-edges", paramLabel = "FILE", description = "writes their edges file")
+    private Optional<Path> edgesOutput = Optional.empty();
+
+    @Option(names = "--write-events", paramLabel = "FILE", description = "writes them as EventNet vertices")
+    private Optional<Path> eventsOutput = Optional.empty();
+
+    @Option(names = "--write-causes", paramLabel = "FILE", description = "writes the EventNet edges among them")
+    private Optional<Path> causesOutput = Optional.empty();
+
+    @Mixin
+    private Conversion run;
+
+    @Override
+    public Integer call() throws UsageException, IOException {
+        String text = run.readText(input);
+        HyperLedgerText read = strict ? HyperLedgerText.parseStrictly(text) : HyperLedgerText.parse(text);
+        List<Entry> entries = read.entries();
+        Table transactions = run.table("transactions", "commodity", "side", "coin", "denomination", "buyer", "seller");
+        entries.forEach(entry -> transactions.add(
+                entry.commodity(),
+                entry.side().word(),
+                entry.coin().uuid().toString(),
+                entry.coin().denomination(),
+                entry.buyer(),
+                entry.seller()));
+        run.accept("ledger", new Lines<>(entries, read.refused()));
+        Table problems = run.table("problems", "reason");
+        if (edges.isPresent()) {
+            compare(entries, run.accept("edges", HyperLedgerText.parseEdges(run.readText(edges.get()))), problems);
+        }
+        List<CoinText> coins = entries.stream().map(Entry::coin).distinct().toList();
+        run.summarise("transactions", entries.size());
+        run.summarise("turnover", read.turnover());
+        run.summarise(
+                "parties",
+                entries.stream()
+                        .flatMap(entry -> Stream.of(entry.buyer(), entry.seller()))
+                        .distinct()
+                        .count());
+        run.summarise("coins", coins.size());
+        run.summarise(
+                "nonstandardIds",
+                coins.stream().filter(coin -> !coin.isStandardUuid()).count());
+        run.summarise("refused", run.refusals().rows().size());
+        run.writeText(ledgerOutput, () -> HyperLedgerText.format(entries));
+        run.writeText(edgesOutput, () -> HyperLedgerText.formatEdges(entries));
+        run.writeText(eventsOutput, () -> EventNetText.formatVertices(read.events()));
+        run.writeText(causesOutput, () -> EventNetText.formatEdges(read.causes()));
+        return run.finish(run.refusals(), problems);
+    }
+
+    private static void compare(List<Entry> entries, List<Edge> edges, Table problems) {
+        Multiset<Edge> unmatched = LinkedHashMultiset.create(edges);
+        for (Entry entry : entries) {
+            if (!unmatched.remove(entry.edge())) {
+                problems.add("the edges file lacks " + entry.edge());
+            }
+        }
+        unmatched.forEach(edge -> problems.add("no accepted transaction has the edge " + edge));
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new ImportLedgerCommand();
+        }
+    }
+}

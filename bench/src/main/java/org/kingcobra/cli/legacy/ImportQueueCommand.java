@@ -1,0 +1,86 @@
+package org.kingcobra.cli.legacy;
+
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.legacy.Conversion.Table;
+import org.kingcobra.request.LegacyImport;
+import org.kingcobra.request.LegacyMessage;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "import-queue",
+        description = "Reads an old queue file of 256-byte records and accepts each message once.",
+        mixinStandardHelpOptions = true,
+        footer = {"", "Exit status: 1 if a record is malformed or reuses an id for other content."})
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class ImportQueueCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "FILE", description = "a REQUEST_REPLY.queue file")
+    private Path input;
+
+    @Option(
+            names = "--write-queue",
+            paramLabel = "FILE",
+            description = "writes the accepted records, with zeros after their text")
+    private Optional<Path> output = Optional.empty();
+
+    @Mixin
+    private Conversion run;
+
+    @Override
+    public Integer call() throws UsageException, IOException {
+        ByteString file = run.read(input);
+        LegacyImport read = LegacyImport.of(file);
+        run.summarise("records", read.records());
+        run.summarise(
+                "distinctIds",
+                read.applied().stream().map(LegacyMessage::id).distinct().count());
+        run.summarise("accepted", read.applied().size());
+        run.summarise("duplicates", read.duplicates().size());
+        run.summarise("malformed", read.malformed().size());
+        run.summarise("refused", read.records() - read.applied().size());
+        run.summarise("replies", read.replies());
+        run.summarise("garbageTails", read.garbageTails());
+        Table messages = run.table("messages", "kind", "id", "body");
+        read.applied()
+                .forEach(message ->
+                        messages.add(message.kind().name(), message.id().toString(), message.body()));
+        Table refusals = run.table("refusals", "count", "reason", "records");
+        byReason(read).forEach((reason, records) -> refusals.add(records.size(), reason, records));
+        run.write(output, () -> LegacyImport.clean(file));
+        run.finish();
+        boolean losesNothing =
+                read.malformed().isEmpty() && read.duplicates().stream().allMatch(LegacyImport.Duplicate::sameContent);
+        return losesNothing ? ExitCode.OK : ExitCode.FOUND_WRONG;
+    }
+
+    /** The numbers of the refused records, from 1. */
+    private static Map<String, Collection<Integer>> byReason(LegacyImport read) {
+        ImmutableListMultimap.Builder<String, Integer> records = ImmutableListMultimap.builder();
+        for (LegacyImport.Duplicate again : read.duplicates()) {
+            String reason = again.sameContent() ? "duplicate of " : "other content under the id of ";
+            records.put(reason + again.name().kind() + "#" + again.name().id(), again.record() + 1);
+        }
+        read.malformed().forEach(malformed -> records.put(malformed.expected(), malformed.record() + 1));
+        return records.build().asMap();
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new ImportQueueCommand();
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.legacy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,322 @@
+package org.kingcobra.workload;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.time.EventNetClient;
+import org.kingcobra.bft.time.EventNetService;
+import org.kingcobra.bft.time.EventStamp;
+import org.kingcobra.bft.time.NetEvent;
+import org.kingcobra.bft.time.NetId;
+import org.kingcobra.bft.time.RecordedEvent;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Goods;
+import org.kingcobra.mac.GoodsReceipt;
+import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.JointTransaction.Payment;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.MacCoin;
+import org.kingcobra.mac.MacTransaction;
+import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.sim.Mark;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Check.Executed;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.junit.Sim;
+import org.kingcobra.sim.junit.SimTest;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.ClientProgram;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+
+/**
+ * Traders with the shipped clients swap coins and receipts, replay each other's transactions, crash, and log to an EventNet.
+ * A plain model decides which commits must succeed. The workload is not registered, so it changes no recorded schedule.
+ */
+class JointTradeSimulationTest {
+    private static final long EXPIRY_MICROS = 30 * 86_400_000_000L;
+    private static final Set<String> SEEN = new ConcurrentSkipListSet<>();
+
+    @SimTest(schedules = 8)
+    void eachTradeHappensWhollyAndAtMostOnce(Sim sim) {
+        trade(sim);
+    }
+
+    @SimTest(schedules = 150, seed = 2)
+    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    void theSameInManySchedules(Sim sim) {
+        trade(sim);
+    }
+
+    private static void trade(Sim sim) {
+        sim.workload(new Trading(Size.USUAL)).clients(3, 40).mustReach(Mark.LEADER_CHANGED, Mark.RESTARTED_FROM_DISK);
+    }
+
+    @AfterAll
+    static void theSchedulesReachedEachKindOfAnswer() {
+        assertTrue(
+                SEEN.containsAll(
+                        List.of("DONE", "ALREADY_COMMITTED", "HOP_GONE_BY", "handed over", "caused", "compared")),
+                SEEN::toString);
+    }
+
+    private record Trading(Size size) implements Workload {
+        @Override
+        public String name() {
+            return "trading";
+        }
+
+        @Override
+        public boolean signsDocuments() {
+            return true;
+        }
+
+        @Override
+        public Workload sized(Size other) {
+            return new Trading(other);
+        }
+
+        @Override
+        public Session begin(Setting setting) {
+            return new Bazaar(setting, size);
+        }
+    }
+
+    /** What traders exchange outside the group. */
+    private static final class Bazaar implements Session {
+        final Setting setting;
+        final Size size;
+        final Book book = new Book();
+        final Map<ClientId, Function<JointTransaction, JointTransaction>> cosigners = new TreeMap<>();
+        final List<JointTransaction> signed = new ArrayList<>();
+        final List<EventStamp> stamps = new ArrayList<>();
+
+        Bazaar(Setting setting, Size size) {
+            this.setting = setting;
+            this.size = size;
+        }
+
+        @Override
+        public List<Mount> mounts() {
+            return List.of(
+                    Ledger.mount(LedgerConfiguration.usual(setting.clients().get(0), 1_000)), EventNetService.mount());
+        }
+
+        @Override
+        public Actor actor(int client, RandomStream random) {
+            return new Merchant(this, client, random);
+        }
+
+        @Override
+        public Model model() {
+            return book;
+        }
+
+        @Override
+        public List<Check> invariants(Violations findings, Order order) {
+            return List.of(book);
+        }
+    }
+
+    private static final class Merchant extends ClientProgram {
+        private final Bazaar bazaar;
+        private final int number;
+        private final Identity me;
+        private final RandomStream random;
+        private Optional<Client> client = Optional.empty();
+        private CompletableFuture<?> task = CompletableFuture.completedFuture(0);
+
+        Merchant(Bazaar bazaar, int number, RandomStream random) {
+            super(bazaar.setting.genesis().groupId(), bazaar.setting.clients().get(number), bazaar.size);
+            this.bazaar = bazaar;
+            this.number = number;
+            this.me = bazaar.setting.signers().get(number);
+            this.random = random;
+        }
+
+        @Override
+        protected void start(Client newClient) {
+            rethrowFailure();
+            client = Optional.of(newClient);
+            task = CompletableFuture.completedFuture(0);
+            if (number == 0) {
+                bazaar.setting.clients().forEach(holder -> task = new MacClient(newClient).mint(1, 2, holder));
+                task = new EventNetClient(newClient).create("trades", bazaar.setting.clients());
+            }
+        }
+
+        private void rethrowFailure() {
+            if (task.isCompletedExceptionally()) {
+                task.join();
+            }
+        }
+
+        @Override
+        protected boolean crashes() {
+            return random.below(40) == 0;
+        }
+
+        @Override
+        protected RequestedOperation harmlessQuestion() {
+            return new RequestedOperation(Ledger.TAG, LedgerCommands.supply());
+        }
+
+        @Override
+        protected void step() {
+            rethrowFailure();
+            if (task.isDone()) {
+                MacClient wallet = new MacClient(client.orElseThrow());
+                int choice = random.below(6);
+                if (choice == 0) {
+                    task = log();
+                } else if (choice <= 2 && !bazaar.signed.isEmpty()) {
+                    task = wallet.commit(choice == 1 ? random.pick(bazaar.signed) : bazaar.signed.get(bazaar.signed.size() - 1));
+                } else {
+                    task = wallet.coins()
+                            .thenAcceptBoth(wallet.receipts(), (coins, receipts) -> offer(wallet, coins, receipts));
+                }
+            }
+        }
+
+        private void offer(MacClient wallet, List<MacCoin> coins, List<GoodsReceipt> receipts) {
+            ClientId partner = random.pick(bazaar.setting.clients().stream()
+                    .filter(other -> !other.equals(me.id()))
+                    .toList());
+            MacTransaction side = wallet.transaction().issue(new Goods(me.id(), "tea", 1, EXPIRY_MICROS), partner);
+            coins.stream().limit(1).forEach(coin -> side.pay(coin, partner));
+            receipts.stream().limit(random.below(2)).forEach(receipt -> side.handOver(receipt, partner));
+            long deadline = random.below(4) == 0 ? bazaar.setting.passedMicros().getAsLong() + 1 : EXPIRY_MICROS;
+            JointTransaction proposal = side.propose("order " + random.nextLong(), deadline);
+            Function<JointTransaction, JointTransaction> cosigner = bazaar.cosigners.remove(partner);
+            if (cosigner == null) {
+                bazaar.cosigners.put(me.id(), theirs -> side.sign(theirs.and(proposal), me));
+            return; }
+try { bazaar.signed.add(side.sign(cosigner.apply(proposal), me)); } catch (IllegalArgumentException staleProposal) {
+assertEquals("expected each coin and each receipt once", staleProposal.getMessage()); }
+        }
+
+        private CompletableFuture<?> log() {
+            List<EventStamp> causes = bazaar.stamps.isEmpty() ? List.of() : List.of(random.pick(bazaar.stamps));
+            return new EventNetClient(client.orElseThrow())
+                    .append(
+                            new NetId(1),
+                            number,
+                            NetEvent.of("trade"),
+                            causes.stream().map(EventStamp::id).toList())
+                    .thenAccept(answer -> answer.value()
+                            .map(RecordedEvent::stamp)
+                            .ifPresent(stamp -> {
+                                for (EventStamp cause : causes) {
+                                    assertTrue(cause.happenedBefore(stamp));
+                                    SEEN.add("caused");
+                                }
+                                assertTrue(bazaar.stamps.stream()
+                                        .noneMatch(other -> other.id().equals(stamp.id())));
+                                bazaar.stamps.add(stamp);
+                            }));
+        }
+    }
+
+    /** Traders sign only what they held, so a commit must succeed exactly if it is in time and nothing in it is used up. */
+    private static final class Book implements Model, Check {
+        private final Set<String> used = new TreeSet<>();
+        private final List<ClientId> holders = new ArrayList<>();
+        private long sequence;
+
+        @Override
+        public Optional<Reply> apply(int service, Ordered command) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean isTotal() {
+            return true;
+        }
+
+        @Override
+        public void answered(int service, Ordered command, Reply reply) {
+            sequence = command.sequence();
+            if (service != Ledger.TAG || reply.is(HostStatus.MALFORMED_COMMAND)) {
+                return;
+            }
+            LedgerCommand asked = assertDoesNotThrow(() -> LedgerCommand.parseFrom(command.payload()));
+            if (asked.hasMint() && reply.isDone()) {
+                holders.addAll(Collections.nCopies(
+                        asked.getMint().getCount(), new ClientId(asked.getMint().getReceiver())));
+            } else if (asked.hasCommit()) {
+                commit(JointTransaction.decode(asked.getCommit()).toOptional().orElseThrow(), command, reply);
+            }
+        }
+
+        private void commit(JointTransaction trade, Ordered command, Reply reply) {
+            List<Spend> spends = trade.parts().stream()
+                    .flatMap(part -> part.payments().stream())
+                    .map(Payment::spend)
+                    .toList();
+            List<String> uses = new ArrayList<>(List.of(trade.id().toString()));
+            spends.forEach(spend -> uses.add(spend.coin() + " " + spend.hop()));
+            trade.parts()
+                    .forEach(part -> part.deliveries()
+                            .forEach(delivery ->
+                                    delivery.receipt().ifPresent(id -> uses.add(id + " " + delivery.hop()))));
+            assertEquals(
+                    command.agreedTimeMicros() < trade.deadlineMicros() && Collections.disjoint(used, uses),
+                    reply.isDone(),
+                    reply::toString);
+            SEEN.add(reply.statusName());
+            if (reply.isDone()) {
+                SEEN.add(uses.size() > 1 + spends.size() ? "handed over" : "issued");
+                used.addAll(uses);
+                spends.forEach(spend -> holders.set((int) spend.coin().serial() - 1, spend.receiver()));
+            }
+        }
+
+        @Override
+        public void executed(Executed event) {
+            if (event.sequence() == sequence) {
+                Ledger ledger = event.host().service(Ledger.class);
+                assertEquals(
+                        holders,
+                        IntStream.rangeClosed(1, holders.size())
+                                .mapToObj(coin -> ledger.owner(new CoinId(coin)).orElseThrow())
+                                .toList());
+                assertEquals(List.of(), ledger.audit());
+                SEEN.add("compared");
+                sequence = 0;
+            }
+        }
+    }
+}

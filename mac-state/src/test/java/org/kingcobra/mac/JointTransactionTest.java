@@ -1,0 +1,279 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.ALICE;
+import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.MINT;
+import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Trades.DEADLINE;
+import static org.kingcobra.mac.Trades.EXPIRY;
+import static org.kingcobra.mac.Trades.RICE;
+import static org.kingcobra.mac.Trades.TEA;
+import static org.kingcobra.mac.Trades.handing;
+import static org.kingcobra.mac.Trades.issuing;
+import static org.kingcobra.mac.Trades.paying;
+import static org.kingcobra.mac.Trades.sent;
+import static org.kingcobra.mac.Trades.signed;
+import static org.kingcobra.mac.Trades.terms;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.JointTransaction.Outcome;
+import org.kingcobra.mac.JointTransaction.Part;
+import org.kingcobra.mac.JointTransaction.Payment;
+import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.wire.SignedTransaction;
+
+class JointTransactionTest {
+    private static final Part ALICE_PAYS = paying(ALICE, spend(1, 0, BOB), 10);
+    private static final Part BOB_PAYS = paying(BOB, spend(3, 0, ALICE), 100);
+    private static final JointTransaction SWAP = signed(ALICE_PAYS, BOB_PAYS);
+
+    private final Listener above = new Listener();
+    private final Cast cast = Cast.withThreeCoins(above.mount());
+    private final MacClient alice = client(ALICE);
+    private final MacClient bob = client(BOB);
+
+    private MacClient client(Identity who) {
+        return new MacClient(new DirectClient(cast.harness, who));
+    }
+
+    private void refused(LedgerStatus status, JointTransaction transaction) {
+        cast.refused(status, CAROL, LedgerCommands.commit(transaction));
+    }
+
+    private static MacCoin firstCoin(MacClient client) {
+        return client.coins().join().get(0);
+    }
+
+    @Test
+    void paymentChangeAndReceiptAreOneCommandOnARealGroupWithACrashedReplica() {
+        try (ReplicaGroup group = Replicas.embedded(4, Ledger.mount(Cast.CONFIGURATION))) {
+            MacClient mint = new MacClient(group.client(MINT));
+            MacClient seller = new MacClient(group.client(ALICE));
+            MacClient buyer = new MacClient(group.client(BOB));
+            mint.mint(10, 1, ALICE.id()).join().orThrow();
+            mint.mint(100, 1, BOB.id()).join().orThrow();
+            long tomorrow = (System.currentTimeMillis() + 86_400_000) * 1_000;
+            Goods tea = new Goods(ALICE.id(), "tea", 3, tomorrow);
+            MacTransaction buying = buyer.transaction()
+                    .pay(firstCoin(buyer), ALICE.id())
+                    .expect(10)
+                    .expect(tea);
+            MacTransaction selling = seller.transaction()
+                    .pay(firstCoin(seller), BOB.id())
+                    .issue(tea, BOB.id())
+                    .expect(100);
+            JointTransaction terms =
+                    sent(buying.propose("order 1", tomorrow)).and(selling.propose("invoice 1", tomorrow));
+            JointTransaction sale = buying.sign(sent(selling.sign(terms, ALICE)), BOB);
+            group.crash(3);
+            assertEquals(Outcome.PENDING, seller.outcome(terms).join());
+            List.of(buyer.commit(sale), seller.commit(sent(sale)))
+                    .forEach(race -> race.join().orThrow());
+            assertEquals(Outcome.COMMITTED, seller.outcome(terms).join());
+            assertEquals(100, mint.balance(ALICE.id()).join());
+            assertEquals(10, mint.balance(BOB.id()).join());
+            assertEquals(
+                    List.of(tea),
+                    buyer.receipts().join().stream().map(GoodsReceipt::goods).toList());
+            assertEquals(
+                    List.of(BOB.id(), ALICE.id()),
+                    mint.trail(new CoinId(1), 0).join().orThrow().holders());
+        }
+    }
+
+    @Test
+    void threePartiesSignInParallelAndAStrangerCommits() {
+        JointTransaction one = terms(ALICE_PAYS);
+        JointTransaction two = terms(paying(BOB, spend(3, 0, CAROL), 100));
+        JointTransaction three = terms(issuing(new Goods(CAROL.id(), "salt", 1, EXPIRY), ALICE, "", 1));
+        JointTransaction ring = one.and(two)
+                .and(three)
+                .signUnchecked(ALICE)
+                .withSignaturesOf(three.and(two).and(one).signUnchecked(BOB));
+        assertEquals(List.of(CAROL.id()), ring.missingSigners());
+        refused(LedgerStatus.SIGNATURE_MISSING, ring);
+        cast.done(MINT, LedgerCommands.commit(ring.signUnchecked(CAROL)));
+        assertEquals(100, cast.ledger().balance(CAROL.id()));
+    }
+
+    @Test
+    void anyPartThatFailsLeavesTheRootUnchanged() {
+        refused(LedgerStatus.NOT_THE_OWNER, signed(ALICE_PAYS, paying(BOB, spend(2, 0, CAROL), 10)));
+        refused(LedgerStatus.COIN_UNKNOWN, signed(paying(ALICE, spend(9, 0, BOB), 10), BOB_PAYS));
+        refused(LedgerStatus.NOT_AS_DESCRIBED, signed(paying(ALICE, spend(1, 0, BOB), 100), BOB_PAYS));
+        refused(
+                LedgerStatus.RECEIPT_UNKNOWN,
+                signed(handing(new GoodsReceipt(Digest.ZERO, TEA, ALICE.id(), 0), BOB), BOB_PAYS));
+        refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, signed(issuing(TEA, BOB, "", 0)));
+        above.refuse();
+        refused(LedgerStatus.LEDGER_FULL, SWAP);
+    }
+
+    @Test
+    void noByteOfASignedTransactionCanBeChangedOrAdded() {
+        ByteString bytes = signed(issuing(TEA, BOB, "order", 1), BOB_PAYS).encode();
+        for (int at = 0; at < bytes.size(); at++) {
+            byte[] changed = bytes.toByteArray();
+            changed[at] ^= 1;
+            Reply reply = cast.does(
+                    BOB,
+                    LedgerCommand.newBuilder()
+                            .setCommit(ByteString.copyFrom(changed))
+                            .build()
+                            .toByteString());
+            assertFalse(reply.effective(), "byte " + at);
+        }
+        assertEquals(List.of(), cast.harness.failures());
+        assertEquals(
+                Optional.empty(),
+                JointTransaction.decode(bytes.concat(ByteString.fromHex("7801")))
+                        .toOptional());
+    }
+
+    @Test
+    void aSignedPartCannotBeTakenOutOfItsTransaction() throws InvalidProtocolBufferException {
+        ByteString signature = SignedTransaction.parseFrom(SWAP.encode())
+                .getSignatures(SWAP.signers().indexOf(BOB.id()));
+        refused(
+                LedgerStatus.SIGNATURE_MISSING,
+                new JointTransaction(SWAP.ledger(), List.of(BOB_PAYS), List.of(signature)));
+    }
+
+    @Test
+    void signaturesHoldForOneLedgerOfOneGroup() {
+        refused(
+                LedgerStatus.FOR_ANOTHER_LEDGER,
+                JointTransaction.of(Digest.ZERO, List.of(BOB_PAYS)).signUnchecked(BOB));
+        Cast two = Cast.withThreeCoins(new Mount(3, "second", space -> new Ledger(Cast.CONFIGURATION, space)));
+        assertEquals(LedgerStatus.FOR_ANOTHER_LEDGER, LedgerStatus.of(two.does(BOB, LedgerCommands.commit(SWAP), 3)));
+    }
+
+    @Test
+    void theEarliestDeadlineEndsTheTransaction() {
+        JointTransaction late = signed(ALICE_PAYS, new Part(BOB.id(), "", EXPIRY, BOB_PAYS.payments(), List.of()));
+        cast.harness.advanceTo(DEADLINE);
+        refused(LedgerStatus.DEADLINE_PASSED, late);
+        assertEquals(Outcome.ABORTED, alice.outcome(late).join());
+    }
+
+    @Test
+    void aSignerWhoSpendsElsewhereAbortsAndIsNotAccused() {
+        firstCoin(alice).move(BOB.id()).join();
+        refused(LedgerStatus.HOP_GONE_BY, SWAP);
+        assertEquals(Outcome.ABORTED, bob.outcome(SWAP).join());
+        assertEquals(List.of(), above.heard());
+    }
+
+    @Test
+    void aWithheldTransactionCannotTakeACoinFromUnderALaterSlip() {
+        PaymentSlip slip = alice.setAside(List.of(firstCoin(alice)), DEADLINE)
+                .join()
+                .orThrow()
+                .payTo(CAROL.id(), ALICE);
+        refused(LedgerStatus.COIN_IN_ESCROW, SWAP);
+        assertEquals(LedgerStatus.DONE, client(CAROL).redeem(slip).join().status());
+        assertEquals(List.of(), above.heard());
+    }
+
+    @Test
+    void aCheatCannotHideADoubleSpendInAJointTransaction() {
+        bob.commit(SWAP).join().orThrow();
+        DoubleSpend evidence = client(CAROL)
+                .redeem(Evidence.slip(ALICE, DEADLINE, spend(1, 0, CAROL)))
+                .join()
+                .evidence()
+                .orElseThrow();
+        assertEquals(ALICE.id(), evidence.accused());
+        assertEquals("", Evidence.reasonAgainst(evidence));
+    }
+
+    @Test
+    void aPartySignsOnceAndOnlyWhatItProposedAndDemanded() {
+        MacTransaction buying =
+                bob.transaction().pay(firstCoin(bob), ALICE.id()).expect(10).expect(TEA);
+        assertThrows(IllegalStateException.class, buying::submit);
+        Part own = buying.propose("", DEADLINE).parts().get(0);
+        Part fair = new Part(
+                ALICE.id(),
+                "",
+                DEADLINE,
+                ALICE_PAYS.payments(),
+                issuing(TEA, BOB, "", 1).deliveries());
+        for (JointTransaction unfair : List.of(
+                terms(own, ALICE_PAYS),
+                terms(own, issuing(TEA, BOB, "", 1)),
+                terms(own, ALICE_PAYS, issuing(new Goods(CAROL.id(), "tea", 3, EXPIRY), BOB, "", 1)),
+                terms(new Part(BOB.id(), "", EXPIRY, own.payments(), List.of()), fair),
+                JointTransaction.of(Digest.ZERO, List.of(own, fair)))) {
+            assertThrows(IllegalArgumentException.class, () -> buying.sign(unfair, BOB));
+        }
+        assertEquals(List.of(ALICE.id()), buying.sign(terms(own, fair), BOB).missingSigners());
+        assertThrows(IllegalStateException.class, () -> buying.sign(terms(own, fair), BOB));
+        assertThrows(IllegalStateException.class, buying::cancel);
+    }
+
+    @Test
+    void aCoinOrASignerCannotOccurTwice() {
+        assertThrows(IllegalArgumentException.class, () -> terms(ALICE_PAYS, paying(BOB, spend(1, 1, CAROL), 10)));
+        assertThrows(IllegalArgumentException.class, () -> terms(ALICE_PAYS, issuing(TEA, BOB, "", 1)));
+    }
+
+    @Test
+    void theSenderPaysForSignaturesThatFail() {
+        List<Reply> replies = cast.harness.executeTogether(
+                CAROL, Ledger.TAG, Collections.nCopies(200, LedgerCommands.commit(terms(ALICE_PAYS, BOB_PAYS))));
+        assertTrue(replies.get(0).is(LedgerStatus.SIGNATURE_MISSING));
+        assertTrue(replies.get(128).is(HostStatus.AHEAD));
+    }
+
+    @Test
+    void theLargestTransactionCommits() {
+        cast.done(MINT, LedgerCommands.mint(1, JointTransaction.COINS_MAX, ALICE.id()));
+        List<Payment> payments = IntStream.range(4, 4 + JointTransaction.COINS_MAX)
+                .mapToObj(coin -> new Payment(spend(coin, 0, CAROL), 1))
+                .toList();
+        cast.done(
+                BOB,
+                LedgerCommands.commit(signed(
+                        new Part(ALICE.id(), "", DEADLINE, payments, List.of()),
+                        issuing(RICE, CAROL, "", JointTransaction.RECEIPTS_MAX))));
+        assertEquals(JointTransaction.COINS_MAX, cast.ledger().balance(CAROL.id()));
+    }
+
+    @Test
+    void aSaleIsExportedAsHyperLedgerText() {
+        JointTransaction sale = sent(signed(issuing(TEA, BOB, "", 1), BOB_PAYS));
+        var entries = HyperLedgerText.entriesOf(sale, MINT.id(), party -> party.equals(BOB.id()) ? "bob" : "alice");
+        String text = "tea:buy:#" + new CoinId(3).uuid(MINT.id()) + ":100 - bob,alice - (bob,alice)#\n";
+        assertEquals(text, HyperLedgerText.format(entries));
+        assertEquals(entries, HyperLedgerText.parseStrictly(text).entries());
+        assertEquals(3, sale.goodsFor(BOB.id()).get(0).quantity());
+    }
+
+    @Test
+    void whatIsSignedNeverChanges() {
+        assertEquals(
+                "adb22cba",
+                JointTransaction.of(Digest.ZERO, List.of(issuing(TEA, BOB, "order", 1), BOB_PAYS))
+                        .id()
+                        .abbreviated());
+    }
+}

@@ -1,0 +1,67 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.ALICE;
+import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.MINT;
+
+import com.google.common.math.Stats;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.wire.Mint;
+
+class ProofOfWorkTest {
+    private static final ProofOfWork FF = new ProofOfWork(2);
+
+    @Test
+    void attemptsAreGeometricWithAMeanOf256() {
+        int mints = 10_000;
+        int binAttempts = 64;
+        long[] attempts = IntStream.rangeClosed(1, mints)
+                .mapToLong(serial -> FF.solve(Digest.ZERO, new CoinId(serial), 1))
+                .toArray();
+        int[] observed = new int[16];
+        Arrays.stream(attempts).forEach(count -> observed[(int) Math.min(15, (count - 1) / binAttempts)]++);
+        double survives = Math.pow(255.0 / 256, binAttempts);
+        double chiSquared = 0;
+        for (int bin = 0; bin < observed.length; bin++) {
+            double expected = mints * Math.pow(survives, bin) * (bin == 15 ? 1 : 1 - survives);
+            chiSquared += Math.pow(observed[bin] - expected, 2) / expected;
+        }
+        assertTrue(chiSquared < 37.7, "15 degrees of freedom, p = 0.001: " + chiSquared);
+        assertEquals(256, Stats.of(attempts).mean(), 8); // three standard errors each
+        assertEquals(255.5, Stats.of(attempts).sampleStandardDeviation(), 11);
+    }
+
+    @Test
+    void workIsNeededForEachCoinAndReplacesNoKey() throws InvalidProtocolBufferException {
+        Cast cast = new Cast(ServiceHarness.with(Ledger.mount(Cast.CONFIGURATION.with(FF))));
+        ByteString proved = FF.mintCommand(ServiceHarness.groupId(), new CoinId(1), 10, 3, ALICE.id());
+        Mint mint = LedgerCommand.parseFrom(proved).getMint();
+        cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, proved);
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, LedgerCommands.mint(10, 3, ALICE.id()));
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, FF.mintCommand(Digest.ZERO, new CoinId(1), 10, 3, ALICE.id()));
+        cast.refused(
+                LedgerStatus.WORK_NOT_PROVED, MINT, command(mint.toBuilder().setDenomination(100)));
+        cast.refused(
+                LedgerStatus.WORK_NOT_PROVED,
+                MINT,
+                command(mint.toBuilder().setCount(6).setNonces(mint.getNonces().concat(mint.getNonces()))));
+        cast.done(MINT, proved);
+        cast.refused(
+                LedgerStatus.WORK_NOT_PROVED, MINT, command(mint.toBuilder().clearFirstSerial()));
+        MacClient restored = new MacClient(new DirectClient(cast.harness.restoredCopy(), MINT));
+        assertEquals(new CoinId(4), restored.mint(1, 2, BOB.id(), FF).join().orThrow());
+    }
+
+    private static ByteString command(Mint.Builder mint) {
+        return LedgerCommand.newBuilder().setMint(mint).build().toByteString();
+    }
+}
