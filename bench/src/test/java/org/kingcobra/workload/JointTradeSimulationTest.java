@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -203,7 +202,8 @@ class JointTradeSimulationTest {
                 if (choice == 0) {
                     task = log();
                 } else if (choice <= 2 && !bazaar.signed.isEmpty()) {
-                    task = wallet.commit(choice == 1 ? random.pick(bazaar.signed) : bazaar.signed.get(bazaar.signed.size() - 1));
+                    task = wallet.commit(
+                            choice == 1 ? random.pick(bazaar.signed) : bazaar.signed.get(bazaar.signed.size() - 1));
                 } else {
                     task = wallet.coins()
                             .thenAcceptBoth(wallet.receipts(), (coins, receipts) -> offer(wallet, coins, receipts));
@@ -223,9 +223,13 @@ class JointTradeSimulationTest {
             Function<JointTransaction, JointTransaction> cosigner = bazaar.cosigners.remove(partner);
             if (cosigner == null) {
                 bazaar.cosigners.put(me.id(), theirs -> side.sign(theirs.and(proposal), me));
-            return; }
-try { bazaar.signed.add(side.sign(cosigner.apply(proposal), me)); } catch (IllegalArgumentException staleProposal) {
-assertEquals("expected each coin and each receipt once", staleProposal.getMessage()); }
+                return;
+            }
+            try {
+                bazaar.signed.add(side.sign(cosigner.apply(proposal), me));
+            } catch (IllegalArgumentException staleProposal) {
+                assertEquals("expected each coin and each receipt once", staleProposal.getMessage());
+            }
         }
 
         private CompletableFuture<?> log() {

@@ -47,14 +47,17 @@ class MintTest {
         cast.refused(LedgerStatus.SERIAL_ALREADY_MINTED, MINT, LedgerCommands.mint(10, 1, ALICE.id(), 1));
     }
 
-    @Test void theReaperComesUnaskedWithinItsInterval() {
-cast.harness.advanceTo(1);
-cast.done(ALICE, LedgerCommands.retire(List.of(Cast.spend(1, 0, ALICE))));
-assertEquals(0, cast.ledger().supply().reaped());
-cast.harness.advanceTo(1 + Reaper.INTERVAL_MICROS);
-assertEquals(10, cast.ledger().supply().reaped()); }
+    @Test
+    void theReaperComesUnaskedWithinItsInterval() {
+        cast.harness.advanceTo(1);
+        cast.done(ALICE, LedgerCommands.retire(List.of(Cast.spend(1, 0, ALICE))));
+        assertEquals(0, cast.ledger().supply().reaped());
+        cast.harness.advanceTo(1 + Reaper.INTERVAL_MICROS);
+        assertEquals(10, cast.ledger().supply().reaped());
+    }
 
-@Test void serialNumbersCannotBeSkipped() {
+    @Test
+    void serialNumbersCannotBeSkipped() {
         cast.refused(LedgerStatus.SERIAL_NOT_NEXT, MINT, LedgerCommands.mint(10, 1, ALICE.id(), 5));
     }
 
