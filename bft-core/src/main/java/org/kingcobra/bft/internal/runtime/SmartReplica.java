@@ -45,7 +45,6 @@ import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -345,16 +344,6 @@ final class SmartReplica extends EmbeddedReplica {
         }
 
         @Override
-        public void reached(long sequence, Digest state) {
-            // the certificate says whether others agree
-        }
-
-        @Override
-        public void stable(long sequence) {
-            // nobody outside waits for it
-        }
-
-        @Override
         public void restored(ReplicaHost state) {
             LOG.info("replica {} goes on from the state of others after batch {}", seat, state.sequence());
         }
@@ -367,6 +356,11 @@ final class SmartReplica extends EmbeddedReplica {
         @Override
         public void suspect(int replica, String why) {
             LOG.warn("replica {} distrusts replica {}: {}", seat, replica, why);
+        }
+
+        @Override
+        public void warn(String what) {
+            LOG.warn("replica {} {}", seat, what);
         }
 
         @Override
