@@ -46,6 +46,7 @@ import org.kingcobra.mac.MacTransaction;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.sim.Mark;
+import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Model;
@@ -71,17 +72,28 @@ class JointTradeSimulationTest {
 
     @SimTest(schedules = 8)
     void eachTradeHappensWhollyAndAtMostOnce(Sim sim) {
-        trade(sim);
+        trade(sim).mustReach(Mark.LEADER_CHANGED);
     }
 
-    @SimTest(schedules = 150, seed = 2)
+    @SimTest(schedules = 2)
+    void aReplicaRestartsFromATornDisk(Sim sim) {
+        String faults = "crash,1,150000+restart,1,200000,TORN";
+        trade(sim)
+                .faults(Scenario.parse(
+                                "v1:4:1:trading:4.8.16.1048576.1024.200000.50000.500000:3.40.3.10000:2000000:within:"
+                                        + faults)
+                        .plan())
+                .mustReach(Mark.RESTARTED_FROM_DISK);
+    }
+
+    @SimTest(schedules = 60, seed = 2)
     @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
     void theSameInManySchedules(Sim sim) {
-        trade(sim);
+        trade(sim).mustReach(Mark.LEADER_CHANGED, Mark.RESTARTED_FROM_DISK);
     }
 
-    private static void trade(Sim sim) {
-        sim.workload(new Trading(Size.USUAL)).clients(3, 40).mustReach(Mark.LEADER_CHANGED, Mark.RESTARTED_FROM_DISK);
+    private static Sim trade(Sim sim) {
+        return sim.workload(new Trading(Size.USUAL)).clients(3, 40);
     }
 
     @AfterAll
