@@ -1,6 +1,5 @@
 package org.kingcobra.picture;
 
-import com.google.common.collect.Iterables;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -132,7 +131,8 @@ public final class Charts {
 
     private static void drawLines(Svg svg, List<PriceSeries> shown, Axis x, Axis y, double origin) {
         double[] lasts = shown.stream()
-                .mapToDouble(series -> Iterables.getLast(series.points()).value())
+                .mapToDouble(series ->
+                        series.points().get(series.points().size() - 1).value())
                 .toArray();
         double[] rows = Svg.spread(Arrays.stream(lasts).map(y::at).toArray(), 17, TOP, BOTTOM);
         for (int i = 0; i < shown.size(); i++) {

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.flow;
 
-import org.kingcobra.bft.state.ArchiveException;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Throwables;
@@ -30,6 +29,7 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.runtime.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;

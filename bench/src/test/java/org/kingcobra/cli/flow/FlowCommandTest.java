@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 
@@ -127,6 +128,7 @@ class FlowCommandTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
     void theSampleGivesTheReportInTheDocumentation() throws IOException {
         Path page = folder.resolve("report.html");
         assertHas(

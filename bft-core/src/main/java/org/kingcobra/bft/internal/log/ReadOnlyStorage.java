@@ -1,74 +1,89 @@
 package org.kingcobra.bft.internal.log;
 
-import java.util.stream.Stream;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import com.google.common.cache.CacheBuilder;
-import com.google.protobuf.ByteString;
-import java.io.IOException;
-import org.kingcobra.bft.internal.log.Storage.Outcome;
-import com.google.protobuf.UnsafeByteOperations;
-import org.kingcobra.bft.state.ArchiveStore;
-import java.util.TreeSet;
-import java.nio.file.Files;
-import java.util.SortedSet;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.state.ArchiveStore;
 
-    /** A replica's folder that is only read. Every write fails. */
+/** A replica's folder that is only read. Every write fails. */
 public final class ReadOnlyStorage implements Storage {
-/** Reading in order needs one file of each tier at a time. */
-private static final int CACHED_FILES = 4;
+    /** Reading in order needs one file of each tier at a time. */
+    private static final int CACHED_FILES = 4;
 
-private final Path folder;
-private final LoadingCache<String, ByteString> archived;
+    private final Path folder;
+    private final LoadingCache<String, ByteString> archived;
 
-public ReadOnlyStorage(Path folder) { this.folder = folder;
-ArchiveFolder archive = new ArchiveFolder(folder);
-archived = CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(CACHED_FILES).build(CacheLoader.from(file -> read(archive.subfolder(file).resolve(file)))); }
+    public ReadOnlyStorage(Path folder) {
+        this.folder = folder;
+        ArchiveFolder archive = new ArchiveFolder(folder);
+        archived = CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumSize(CACHED_FILES)
+                .build(CacheLoader.from(file -> read(archive.subfolder(file).resolve(file))));
+    }
 
-/** The folder's archive. New files stay in memory. */
-public ArchiveStore archiveStore() { return new ArchiveFiles(this); }
+    /** The folder's archive. New files stay in memory. */
+    public ArchiveStore archiveStore() {
+        return new ArchiveFiles(this);
+    }
 
-        @Override
-        public Outcome append(String file, ByteString bytes) {
-            return Outcome.FAILED;
+    @Override
+    public Outcome append(String file, ByteString bytes) {
+        return Outcome.FAILED;
+    }
+
+    @Override
+    public void delete(String file) {
+        throw new UnsupportedOperationException("expected only reads of " + folder);
+    }
+
+    @Override
+    public SortedSet<String> files() {
+        try (Stream<Path> files = Files.list(folder)) {
+            return new TreeSet<>(files.filter(Files::isRegularFile)
+                    .map(file -> file.getFileName().toString())
+                    .toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
 
-        @Override
-        public void delete(String file) {
-            throw new UnsupportedOperationException("expected only reads of " + folder);
+    @Override
+    public ByteString read(String file) {
+        return read(folder.resolve(file));
+    }
+
+    private static ByteString read(Path path) {
+        try {
+
+            return Files.exists(path) ? UnsafeByteOperations.unsafeWrap(Files.readAllBytes(path)) : ByteString.EMPTY;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
 
-        @Override
-        public SortedSet<String> files() {
-            try (Stream<Path> files = Files.list(folder)) {
-                return new TreeSet<>(
-                        files.filter(Files::isRegularFile).map(file -> file.getFileName().toString()).toList());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+    @Override
+    public Outcome archive(String file, ByteString bytes) {
+        return Outcome.FAILED;
+    }
 
-        @Override
-        public ByteString read(String file) { return read(folder.resolve(file)); }
+    @Override
+    public ByteString readArchived(String file, int offset, int length) {
+        return ArchiveStore.slice(archived.getUnchecked(file), offset, length);
+    }
 
-private static ByteString read(Path path) {
-            try {
-                
-                return Files.exists(path)
-                        ? UnsafeByteOperations.unsafeWrap(Files.readAllBytes(path))
-                        : ByteString.EMPTY;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-    
-@Override public Outcome archive(String file, ByteString bytes) { return Outcome.FAILED; }
-
-@Override public ByteString readArchived(String file, int offset, int length) { return ArchiveStore.slice(archived.getUnchecked(file), offset, length); }
-
-@Override public void quarantine(String file) {
-// the reader gets an exception, and the file stays as it is
-}
+    @Override
+    public void quarantine(String file) {
+        // the reader gets an exception, and the file stays as it is
+    }
 }

@@ -106,7 +106,7 @@ public final class ReplicaLog {
         return new Recovery(storage, new LogSettings(owner, ~Frame.OPENING, LogSettings.SEGMENT_BYTES))
                 .read()
                 .recovered();
-}
+    }
 
     /** Where the replica's state keeps its old blocks. */
     public ArchiveStore archive() {

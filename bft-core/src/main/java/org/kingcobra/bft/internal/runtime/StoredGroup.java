@@ -1,11 +1,9 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -18,11 +16,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
@@ -32,10 +27,9 @@ import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
-import org.kingcobra.bft.internal.log.Storage;
-import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.LogRecord;
 import org.kingcobra.bft.model.Digest;
@@ -182,7 +176,7 @@ public final class StoredGroup {
         ReplicaHost host =
                 new ReplicaHost(genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), all, rules);
         host.archive().keepIn(new ReadOnlyStorage(history.folder).archiveStore());
-if (history.snapshot.isPresent()) {
+        if (history.snapshot.isPresent()) {
             host.restore(history.snapshot.get());
         }
         if (given.equals(services)) {
@@ -203,5 +197,4 @@ if (history.snapshot.isPresent()) {
             return (command, context) -> Reply.refused(HostStatus.UNKNOWN_SERVICE);
         });
     }
-
 }
