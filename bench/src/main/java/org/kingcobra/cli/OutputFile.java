@@ -1,6 +1,7 @@
 package org.kingcobra.cli;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,8 +19,12 @@ public final class OutputFile {
     }
 
     public static void write(Path file, String text) throws UsageException {
+        write(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static void write(Path file, byte[] bytes) throws UsageException {
         try {
-            Files.writeString(file, text);
+            Files.write(file, bytes);
         } catch (IOException e) {
             throw refusal(file, obstacle(file).orElse(String.valueOf(e.getMessage())));
         }
