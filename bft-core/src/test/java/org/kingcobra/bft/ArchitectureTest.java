@@ -97,7 +97,7 @@ class ArchitectureTest {
             "the log's real files",
             type -> type.getName()
                     .matches(INTERNAL.replace(".", "\\.")
-                            + "\\.log\\.(FileStorage|ReplicaFolder|ArchiveFolder)(\\$.*)?"));
+                            + "\\.log\\.(FileStorage|ReplicaFolder|ArchiveFolder|ReadOnlyStorage)(\\$.*)?"));
 
     @ArchTest
     static final ArchRule NO_THREADS_OR_CLOCKS_IN_PURE_PACKAGES = noClasses()
