@@ -1,6 +1,7 @@
 package org.kingcobra.arbiter;
 
 import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.Collection;
@@ -185,15 +186,15 @@ public final class ArbiterService implements Service {
     }
 
     /**
- * Takes an accusation from a service mounted above, within one of its commands. It must have no complainant. That
- * service must ensure that nobody can bring about its evidence against an honest party.
- */
-public void accuse(Accusation accusation, Ordered cause, Context context) {
-checkArgument(accusation.complainant().isEmpty(), "expected an accusation without a complainant");
-intake.accuse(accusation, new Turn(cause, context));
-}
+     * Takes an accusation from a service mounted above, within one of its commands. It must have no complainant. That
+     * service must ensure that nobody can bring about its evidence against an honest party.
+     */
+    public void accuse(Accusation accusation, Ordered cause, Context context) {
+        checkArgument(accusation.complainant().isEmpty(), "expected an accusation without a complainant");
+        intake.accuse(accusation, new Turn(cause, context));
+    }
 
-/** The arbiters, in order of key. */
+    /** The arbiters, in order of key. */
     public List<ClientId> roll() {
         return List.copyOf(state.roll());
     }

@@ -23,7 +23,10 @@ import java.util.UUID;
         importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String[] OURS = {
-        "org.kingcobra.request", "org.kingcobra.arbiter", "org.kingcobra.arbiter.tally", "org.kingcobra.arbiter.surveillance"
+        "org.kingcobra.request",
+        "org.kingcobra.arbiter",
+        "org.kingcobra.arbiter.tally",
+        "org.kingcobra.arbiter.surveillance"
     };
 
     private static final DescribedPredicate<JavaClass> CLOCKS_CHANCE_THREADS_AND_FILES = describe(

@@ -1,34 +1,34 @@
 package org.kingcobra.arbiter.surveillance;
 
-import java.util.ArrayList;
-import org.kingcobra.bft.Client;
-import org.kingcobra.arbiter.surveillance.wire.MemberFlow;
-import org.kingcobra.mac.MacClient;
-import java.util.stream.IntStream;
-import com.google.protobuf.ByteString;
-import java.util.Map;
-import org.kingcobra.arbiter.surveillance.wire.MemberState;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.arbiter.surveillance.wire.AuditResult;
-import java.util.List;
-import org.kingcobra.arbiter.surveillance.wire.SurveillanceCommand;
-import com.google.common.math.LongMath;
-import org.kingcobra.mac.ledger.HopKind;
-import java.util.TreeSet;
-import org.kingcobra.arbiter.surveillance.wire.SectorView;
-import com.google.common.collect.Maps;
-import java.util.Set;
-import org.kingcobra.arbiter.surveillance.wire.AuditFindings;
-import org.kingcobra.request.TypeId;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.kingcobra.arbiter.surveillance.wire.AuditFindings;
+import org.kingcobra.arbiter.surveillance.wire.AuditResult;
 import org.kingcobra.arbiter.surveillance.wire.MemberCycle;
+import org.kingcobra.arbiter.surveillance.wire.MemberFlow;
+import org.kingcobra.arbiter.surveillance.wire.MemberState;
+import org.kingcobra.arbiter.surveillance.wire.SectorView;
+import org.kingcobra.arbiter.surveillance.wire.SurveillanceCommand;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.mac.economy.flow.GainCycles;
-import org.kingcobra.mac.economy.flow.FlowAnomaly;
-import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
-import org.kingcobra.mac.HopReader;
 import org.kingcobra.mac.CoinMove;
+import org.kingcobra.mac.HopReader;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.economy.flow.FlowAnomaly;
+import org.kingcobra.mac.economy.flow.GainCycles;
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.request.TypeId;
 
 /**
  * The authority's client of the {@link SurveillanceService}. It does the graph work that is too expensive for a
@@ -36,82 +36,131 @@ import org.kingcobra.mac.CoinMove;
  * {@link Reply.CommandFailedException} with a {@link SurveillanceStatus}. It keeps no state.
  */
 public final class MarketAuditor {
-/**
- * A flag against a member in the round that just ended.
- *
- * @param alarm whether the score reached the threshold, so that the arbiters got the evidence
- */
-public record Signal(ClientId member, Indicator indicator, int scoreBits, boolean alarm, String observation) {}
+    /**
+     * A flag against a member in the round that just ended.
+     *
+     * @param alarm whether the score reached the threshold, so that the arbiters got the evidence
+     */
+    public record Signal(ClientId member, Indicator indicator, int scoreBits, boolean alarm, String observation) {}
 
-private final Client client;
+    private final Client client;
 
-public MarketAuditor(Client client) { this.client = client; }
+    public MarketAuditor(Client client) {
+        this.client = client;
+    }
 
-/** Starts a round under these terms. Remaining members keep their scores; the open round's charges are not judged. */
-public void watch(Sector sector) { execute(SurveillanceCommand.newBuilder().setWatch(sector.toWire())); }
+    /** Starts a round under these terms. Remaining members keep their scores; the open round's charges are not judged. */
+    public void watch(Sector sector) {
+        execute(SurveillanceCommand.newBuilder().setWatch(sector.toWire()));
+    }
 
-/** Forgets a sector and its scores. */
-public void unwatch(TypeId type) { execute(SurveillanceCommand.newBuilder().setUnwatch(type.number())); }
+    /** Forgets a sector and its scores. */
+    public void unwatch(TypeId type) {
+        execute(SurveillanceCommand.newBuilder().setUnwatch(type.number()));
+    }
 
-/** Ends the sector's round and returns its flags. It streams all hops of the ledger once. */
-public List<Signal> audit(TypeId type) {
-try {
-// Revenue is read before the hops. A sale in between then looks like a gift, which favours the member.
-SectorView records = SectorView.parseFrom(client.read(SurveillanceService.TAG, Codec.LONG.encode((long) type.number())).orThrow().result());
-HopReader hops = new MacClient(client).hops();
-List<MemberCycle> cycles = cycles(records);
-AuditFindings.Builder findings = AuditFindings.newBuilder().setType(type.number()).setRound(records.getSector().getRound()).setLastHop(hops.total()).addAllFlows(flows(records, cycles, hops)).addAllCycles(cycles);
-return AuditResult.parseFrom(execute(SurveillanceCommand.newBuilder().setAudit(findings))).getSignalsList().stream()
-.map(one -> new Signal(new ClientId(one.getMember()), Indicator.valueOf(one.getIndicator()), one.getScoreBits(), one.getAlarm(), one.getObservation())).toList();
-} catch (InvalidProtocolBufferException e) {
-throw new IllegalStateException("expected an answer of this version of market surveillance", e);
-}
-}
+    /** Ends the sector's round and returns its flags. It streams all hops of the ledger once. */
+    public List<Signal> audit(TypeId type) {
+        try {
+            // Revenue is read before the hops. A sale in between then looks like a gift, which favours the member.
+            SectorView records =
+                    SectorView.parseFrom(client.read(SurveillanceService.TAG, Codec.LONG.encode((long) type.number()))
+                            .orThrow()
+                            .result());
+            HopReader hops = new MacClient(client).hops();
+            List<MemberCycle> cycles = cycles(records);
+            AuditFindings.Builder findings = AuditFindings.newBuilder()
+                    .setType(type.number())
+                    .setRound(records.getSector().getRound())
+                    .setLastHop(hops.total())
+                    .addAllFlows(flows(records, cycles, hops))
+                    .addAllCycles(cycles);
+            return AuditResult.parseFrom(
+                            execute(SurveillanceCommand.newBuilder().setAudit(findings)))
+                    .getSignalsList()
+                    .stream()
+                    .map(one -> new Signal(
+                            new ClientId(one.getMember()),
+                            Indicator.valueOf(one.getIndicator()),
+                            one.getScoreBits(),
+                            one.getAlarm(),
+                            one.getObservation()))
+                    .toList();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("expected an answer of this version of market surveillance", e);
+        }
+    }
 
-private static List<MemberFlow> flows(SectorView records, List<MemberCycle> cycles, HopReader hops) {
-List<ClientId> members = Sector.of(records.getSector().getTerms()).members();
-Map<ClientId, Integer> places = Maps.toMap(members, members::indexOf);
-long[] direct = new long[members.size()];
-long[] net = records.getMembersList().stream().mapToLong(MemberState::getRevenue).toArray();
-MoneyFlowGraph.Builder<ClientId> round = MoneyFlowGraph.builder();
-while (hops.hasNext()) {
-CoinMove move = hops.next();
-if (!move.kind().isSpentByHolder() || move.payer().equals(move.payee())) { continue; }
-int payer = places.getOrDefault(move.payer(), -1);
-int payee = places.getOrDefault(move.payee(), -1);
-boolean isOfThisRound = move.hop() > records.getSector().getLastHop();
-if (isWatched(records, payee, move)) { net[payee] = LongMath.saturatedSubtract(net[payee], move.value()); }
-if (isWatched(records, payer, move) && move.kind() == HopKind.TRANSFERRED) {
-net[payer] = LongMath.saturatedAdd(net[payer], move.value());
-direct[payer] = LongMath.saturatedAdd(direct[payer], isOfThisRound ? move.value() : 0);
-}
-if (isOfThisRound && (isWatched(records, payer, move) || isWatched(records, payee, move))) { round.add(move.payer(), move.payee(), move.value()); }
-}
-// The round trips of a ring, which is flagged already, would mask those of other members.
-List<ClientId> peers = new ArrayList<>(members);
-cycles.forEach(cycle -> peers.removeAll(Lists.transform(cycle.getMembersList(), members::get)));
-List<ClientId> outliers = Lists.transform(FlowAnomaly.among(round.build(), peers, FlowAnomaly.Measure.ROUND_TRIP), FlowAnomaly::party);
-return IntStream.range(0, members.size()).mapToObj(i -> MemberFlow.newBuilder().setDirectPayments(direct[i]).setNetOffMarket(net[i]).setRoundTripOutlier(outliers.contains(members.get(i))).build()).toList();
-}
+    private static List<MemberFlow> flows(SectorView records, List<MemberCycle> cycles, HopReader hops) {
+        List<ClientId> members = Sector.of(records.getSector().getTerms()).members();
+        Map<ClientId, Integer> places = Maps.toMap(members, members::indexOf);
+        long[] direct = new long[members.size()];
+        long[] net = records.getMembersList().stream()
+                .mapToLong(MemberState::getRevenue)
+                .toArray();
+        MoneyFlowGraph.Builder<ClientId> round = MoneyFlowGraph.builder();
+        while (hops.hasNext()) {
+            CoinMove move = hops.next();
+            if (!move.kind().isSpentByHolder() || move.payer().equals(move.payee())) {
+                continue;
+            }
+            int payer = places.getOrDefault(move.payer(), -1);
+            int payee = places.getOrDefault(move.payee(), -1);
+            boolean isOfThisRound = move.hop() > records.getSector().getLastHop();
+            if (isWatched(records, payee, move)) {
+                net[payee] = LongMath.saturatedSubtract(net[payee], move.value());
+            }
+            if (isWatched(records, payer, move) && move.kind() == HopKind.TRANSFERRED) {
+                net[payer] = LongMath.saturatedAdd(net[payer], move.value());
+                direct[payer] = LongMath.saturatedAdd(direct[payer], isOfThisRound ? move.value() : 0);
+            }
+            if (isOfThisRound && (isWatched(records, payer, move) || isWatched(records, payee, move))) {
+                round.add(move.payer(), move.payee(), move.value());
+            }
+        }
+        // The round trips of a ring, which is flagged already, would mask those of other members.
+        List<ClientId> peers = new ArrayList<>(members);
+        cycles.forEach(cycle -> peers.removeAll(Lists.transform(cycle.getMembersList(), members::get)));
+        List<ClientId> outliers = Lists.transform(
+                FlowAnomaly.among(round.build(), peers, FlowAnomaly.Measure.ROUND_TRIP), FlowAnomaly::party);
+        return IntStream.range(0, members.size())
+                .mapToObj(i -> MemberFlow.newBuilder()
+                        .setDirectPayments(direct[i])
+                        .setNetOffMarket(net[i])
+                        .setRoundTripOutlier(outliers.contains(members.get(i)))
+                        .build())
+                .toList();
+    }
 
-private static boolean isWatched(SectorView records, int place, CoinMove move) { return place >= 0 && move.sequence() >= records.getMembers(place).getJoinedSequence(); }
+    private static boolean isWatched(SectorView records, int place, CoinMove move) {
+        return place >= 0 && move.sequence() >= records.getMembers(place).getJoinedSequence();
+    }
 
-/** Gain cycles under the multiplier price / value. Each adds at least one member to those before it. */
-private static List<MemberCycle> cycles(SectorView records) {
-List<GainCycles.Exchange<Integer>> purchases = new ArrayList<>();
-for (int buyer = 0; buyer < records.getMembersCount(); buyer++) {
-for (int seller = 0; seller < records.getMembersCount(); seller++) {
-long price = records.getMembers(buyer).getOverpaid(seller);
-if (price > 0) { purchases.add(new GainCycles.Exchange<>(buyer, seller, records.getSector().getTerms().getValueMax(), price)); }
-}
-}
-Set<Integer> covered = new TreeSet<>();
-List<MemberCycle> cycles = new ArrayList<>();
-for (GainCycles.Cycle<Integer> cycle : GainCycles.of(purchases).cycles()) {
-if (covered.addAll(cycle.nodes())) { cycles.add(MemberCycle.newBuilder().addAllMembers(cycle.nodes()).build()); }
-}
-return cycles;
-}
+    /** Gain cycles under the multiplier price / value. Each adds at least one member to those before it. */
+    private static List<MemberCycle> cycles(SectorView records) {
+        List<GainCycles.Exchange<Integer>> purchases = new ArrayList<>();
+        for (int buyer = 0; buyer < records.getMembersCount(); buyer++) {
+            for (int seller = 0; seller < records.getMembersCount(); seller++) {
+                long price = records.getMembers(buyer).getOverpaid(seller);
+                if (price > 0) {
+                    purchases.add(new GainCycles.Exchange<>(
+                            buyer, seller, records.getSector().getTerms().getValueMax(), price));
+                }
+            }
+        }
+        Set<Integer> covered = new TreeSet<>();
+        List<MemberCycle> cycles = new ArrayList<>();
+        for (GainCycles.Cycle<Integer> cycle : GainCycles.of(purchases).cycles()) {
+            if (covered.addAll(cycle.nodes())) {
+                cycles.add(MemberCycle.newBuilder().addAllMembers(cycle.nodes()).build());
+            }
+        }
+        return cycles;
+    }
 
-private ByteString execute(SurveillanceCommand.Builder command) { return client.execute(SurveillanceService.TAG, command.build().toByteString()).orThrow().result(); }
+    private ByteString execute(SurveillanceCommand.Builder command) {
+        return client.execute(SurveillanceService.TAG, command.build().toByteString())
+                .orThrow()
+                .result();
+    }
 }

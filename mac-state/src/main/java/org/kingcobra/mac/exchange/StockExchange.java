@@ -38,7 +38,7 @@ import org.kingcobra.mac.exchange.wire.PlaceOrder;
  * Shares and coins change hands in the same command. Use it through {@link ExchangeClient}.
  */
 public final class StockExchange implements Service {
-    public static final int TAG = 7;
+    public static final int TAG = 6;
     public static final String NAME = "exchange";
     public static final int STOCKS_MAX = 1_024;
     /** The most that price times quantity may be, because an escrow holds this many coins. */
@@ -163,7 +163,7 @@ public final class StockExchange implements Service {
         if (!placement.fills().isEmpty()) {
             stocks.put(
                     stock.symbol(),
-                    stock.withPrice(Iterables.getLast(placement.fills()).price()));
+                    stock.withPrice(placement.fills().get(placement.fills().size() - 1).price()));
             context.publish(TRADES_TOPIC + stock.symbol(), result);
         }
         return Reply.done(result);

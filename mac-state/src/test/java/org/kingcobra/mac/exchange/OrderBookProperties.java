@@ -71,7 +71,8 @@ class OrderBookProperties {
                     Side.of(random.nextBoolean()),
                     1L + random.nextInt(4),
                     1L + random.nextInt(5));
-            TimeInForce timeInForce = random.nextInt(5) == 0 ? TimeInForce.IMMEDIATE_OR_CANCEL : TimeInForce.GOOD_TILL_CANCELLED;
+            TimeInForce timeInForce =
+                    random.nextInt(5) == 0 ? TimeInForce.IMMEDIATE_OR_CANCEL : TimeInForce.GOOD_TILL_CANCELLED;
             assertEquals(bruteForce(model, order, timeInForce), book.place(order, timeInForce));
             if (!model.isEmpty() && random.nextInt(6) == 0) {
                 LimitOrder gone = model.remove(random.nextInt(model.size()));

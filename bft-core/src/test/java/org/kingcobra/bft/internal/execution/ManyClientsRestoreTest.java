@@ -1,14 +1,18 @@
 package org.kingcobra.bft.internal.execution;
 
-import com.google.protobuf.ByteString;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+
 class ManyClientsRestoreTest {
-/** More than 64 changes make the pages drop the keys that have no entry, so a restore must enter each window first. */
-@Test
-void aRestoredHostKeepsTheWindowsOfAllClientsInItsRoot() {
-ServiceHarness replica = ServiceHarness.with();
-for (int client = 0; client < 70; client++) { replica.execute(ServiceHarness.identity("client " + client), 1, ByteString.EMPTY); }
-assertEquals(replica.stateRoots(), replica.restoredCopy().stateRoots());
-}
+    /** More than 64 changes make the pages drop the keys that have no entry, so a restore must enter each window first. */
+    @Test
+    void aRestoredHostKeepsTheWindowsOfAllClientsInItsRoot() {
+        ServiceHarness replica = ServiceHarness.with();
+        for (int client = 0; client < 70; client++) {
+            replica.execute(ServiceHarness.identity("client " + client), 1, ByteString.EMPTY);
+        }
+        assertEquals(replica.stateRoots(), replica.restoredCopy().stateRoots());
+    }
 }
