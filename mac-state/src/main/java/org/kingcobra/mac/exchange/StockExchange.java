@@ -163,7 +163,8 @@ public final class StockExchange implements Service {
         if (!placement.fills().isEmpty()) {
             stocks.put(
                     stock.symbol(),
-                    stock.withPrice(placement.fills().get(placement.fills().size() - 1).price()));
+                    stock.withPrice(
+                            placement.fills().get(placement.fills().size() - 1).price()));
             context.publish(TRADES_TOPIC + stock.symbol(), result);
         }
         return Reply.done(result);
