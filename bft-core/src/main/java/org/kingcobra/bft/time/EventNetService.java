@@ -73,7 +73,7 @@ public final class EventNetService implements Service {
     private static final int ENTRY_BYTES = 256;
 
     private static final int COMMAND_STEPS = 512;
-    private static final int COMMAND_BYTE_STEPS = 4;
+    private static final int COMMAND_BYTE_STEPS = 8;
 
     /** To find an event and copy or decode it. */
     private static final int EVENT_STEPS = 128;
