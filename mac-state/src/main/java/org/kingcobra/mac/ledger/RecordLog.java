@@ -111,12 +111,17 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         journal.countNumbers(isFirst ? count - 1 : count);
     }
 
-    int field(long index, int field) {
+    int field(long index, int field) { int[][] columns = load(index); return columns[field][row(index, columns)]; }
+
+private int row(long index, int[][] columns) { return columns == tail ? (int) (index % BLOCK_RECORDS) : 0; }
+
+/** Columns that hold a record. */
+private int[][] load(long index) {
         check(index >= 0 && index < size(), "record %s of %s", index, size());
         long block = index / BLOCK_RECORDS;
         int row = (int) (index % BLOCK_RECORDS);
         if (block == blocks.size()) {
-            return tail[field][row];
+            return tail;
         }
         if (index != cachedIndex) {
             if (block != Math.floorDiv(cachedIndex, BLOCK_RECORDS)) {
@@ -125,16 +130,16 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
             PackedBlock.read(cachedBlock, row, cachedRecord, 0);
             cachedIndex = index;
         }
-        return cachedRecord[field][0];
+        return cachedRecord;
     }
 
     /** So many records, field by field, big-endian. */
     ByteString records(long first, int count) {
         ByteBuffer bytes = ByteBuffer.allocate(count * tail.length * Integer.BYTES);
         for (long index = first; index < first + count; index++) {
-            for (int field = 0; field < tail.length; field++) {
-                bytes.putInt(field(index, field));
-            }
+            int[][] columns = load(index);
+int row = row(index, columns);
+for (int[] column : columns) { bytes.putInt(column[row]); }
         }
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }

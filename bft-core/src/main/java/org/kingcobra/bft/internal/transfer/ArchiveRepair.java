@@ -47,6 +47,7 @@ final class ArchiveRepair {
     private final TreeMap<Digest, FileId> missing = new TreeMap<>();
     private long checkedBytes;
     private long warnMicros;
+private long scrubMicros;
 
     ArchiveRepair(Archive archive, IntStream others, long answerMicros, Consumer<TransferEffect> effects) {
         this.archive = archive;
@@ -115,8 +116,9 @@ final class ArchiveRepair {
         reportLost();
     }
 
-    /** On a stable checkpoint: verify the next file, so that damage is found before a command needs it. */
-    void scrub(long nowMicros) {
+    /** On a stable checkpoint, at most once a timeout: verify the next file, so that damage is found before a command needs it. */
+    void scrub(long nowMicros) { if (nowMicros < scrubMicros) { return; }
+scrubMicros = nowMicros + answerMicros;
         goOn(nowMicros);
         if (unscrubbed.isEmpty()) {
             unscrubbed.addAll(archive.topFiles());

@@ -86,7 +86,7 @@ class ArchiveRepairTest {
         own.archive().store().put(root, root.bytes());
 
         for (int i = 0; i < BLOCKS && repair.isComplete(); i++) {
-            repair.scrub(nowMicros);
+            nowMicros += 1_000; repair.scrub(nowMicros);
         }
 
         complete();
