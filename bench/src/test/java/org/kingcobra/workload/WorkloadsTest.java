@@ -15,13 +15,14 @@ import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
-/** Every workload, in groups in which at most a client is at fault. */
+/** Every workload, in groups with at most one fault. */
 class WorkloadsTest {
     private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
     private static final long HEAL_MICROS = 300_000;
@@ -56,6 +57,17 @@ class WorkloadsTest {
                 assertEquals(List.of(), report.violations(), scenario.toString());
             }
         }
+    }
+
+    /** The audit at the end reads every hop of every replica, most of them from the archive. */
+    @ParameterizedTest
+    @EnumSource(value = DiskOutcome.class, mode = EnumSource.Mode.EXCLUDE, names = "FULL")
+    void aLedgerGetsItsArchiveBackWhateverItsDiskKept(DiskOutcome found) {
+        Scenario scenario = Scenario.parse(
+                "v1:4:1:money:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"
+                        + found);
+
+        assertEquals(List.of(), Simulation.run(scenario).violations());
     }
 
     @Test

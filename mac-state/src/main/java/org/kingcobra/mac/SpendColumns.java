@@ -1,13 +1,13 @@
 package org.kingcobra.mac;
 
-import java.lang.invoke.MethodHandles;
-import java.nio.ByteOrder;
-import java.lang.invoke.VarHandle;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -144,13 +144,14 @@ final class SpendColumns {
 
     /** A packed field of varints. */
     private static final class Column {
-        private static final VarHandle WORD = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-private static final long CONTINUATION_BITS = 0x8080_8080_8080_8080L;
+        private static final VarHandle WORD =
+                MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+        private static final long CONTINUATION_BITS = 0x8080_8080_8080_8080L;
 
-/** The most bits of a varint that {@link #readShort} decodes. */
-private static final int SHORT_BITS = 32;
+        /** The most bits of a varint that {@link #readShort} decodes. */
+        private static final int SHORT_BITS = 32;
 
-private final String name;
+        private final String name;
         private long[] elements = new long[64];
         private int size;
 
@@ -166,27 +167,33 @@ private final String name;
         }
 
         /** Reads leading numbers below 2^28 from whole words, without a branch on their length. Returns the bytes read. */
-private int readShort(byte[] bytes) {
-long[] to = elements;
-int count = size;
-int at = 0;
-while (at <= bytes.length - Long.BYTES && count <= to.length - Long.BYTES) {
-long word = (long) WORD.get(bytes, at);
-int bits = Long.numberOfTrailingZeros(~word & CONTINUATION_BITS) + 1;
-if ((word & CONTINUATION_BITS) == 0) {
-for (int i = 0; i < Long.BYTES; i++) { to[count + i] = (word >>> (i * Byte.SIZE)) & 0x7F; }
-count += Long.BYTES;
-at += Long.BYTES;
-} else if (bits <= SHORT_BITS) {
-long own = word & ((1L << bits) - 1);
-long halves = (own & 0x007F_007F) | ((own & 0x7F00_7F00) >>> 1);
-to[count++] = (halves & 0x3FFF) | ((halves >>> 16) << 14);
-at += bits >>> 3;
-} else { break; } }
-size = count;
-return at; }
+        private int readShort(byte[] bytes) {
+            long[] to = elements;
+            int count = size;
+            int at = 0;
+            while (at <= bytes.length - Long.BYTES && count <= to.length - Long.BYTES) {
+                long word = (long) WORD.get(bytes, at);
+                int bits = Long.numberOfTrailingZeros(~word & CONTINUATION_BITS) + 1;
+                if ((word & CONTINUATION_BITS) == 0) {
+                    for (int i = 0; i < Long.BYTES; i++) {
+                        to[count + i] = (word >>> (i * Byte.SIZE)) & 0x7F;
+                    }
+                    count += Long.BYTES;
+                    at += Long.BYTES;
+                } else if (bits <= SHORT_BITS) {
+                    long own = word & ((1L << bits) - 1);
+                    long halves = (own & 0x007F_007F) | ((own & 0x7F00_7F00) >>> 1);
+                    to[count++] = (halves & 0x3FFF) | ((halves >>> 16) << 14);
+                    at += bits >>> 3;
+                } else {
+                    break;
+                }
+            }
+            size = count;
+            return at;
+        }
 
-/** Returns the OR of the numbers, which may omit those below 2^28. */
+        /** Returns the OR of the numbers, which may omit those below 2^28. */
         long read(CodedInputStream in) throws IOException {
             byte[] bytes = in.readByteArray();
             expect(bytes.length == 0 || bytes[bytes.length - 1] >= 0, "whole numbers");
@@ -195,7 +202,9 @@ return at; }
                 elements = Arrays.copyOf(elements, Math.min(COINS_MAX, 2 * most));
             }
             int at = readShort(bytes);
-long[] to = elements; long all = 0; int count = size;
+            long[] to = elements;
+            long all = 0;
+            int count = size;
             while (at < bytes.length && count < to.length) {
                 int next = bytes[at++];
                 long number = next & 0x7F;

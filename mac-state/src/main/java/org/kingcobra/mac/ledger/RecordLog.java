@@ -111,12 +111,17 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         journal.countNumbers(isFirst ? count - 1 : count);
     }
 
-    int field(long index, int field) { int[][] columns = load(index); return columns[field][row(index, columns)]; }
+    int field(long index, int field) {
+        int[][] columns = load(index);
+        return columns[field][row(index, columns)];
+    }
 
-private int row(long index, int[][] columns) { return columns == tail ? (int) (index % BLOCK_RECORDS) : 0; }
+    private int row(long index, int[][] columns) {
+        return columns == tail ? (int) (index % BLOCK_RECORDS) : 0;
+    }
 
-/** Columns that hold a record. */
-private int[][] load(long index) {
+    /** Columns that hold a record. */
+    private int[][] load(long index) {
         check(index >= 0 && index < size(), "record %s of %s", index, size());
         long block = index / BLOCK_RECORDS;
         int row = (int) (index % BLOCK_RECORDS);
@@ -138,8 +143,10 @@ private int[][] load(long index) {
         ByteBuffer bytes = ByteBuffer.allocate(count * tail.length * Integer.BYTES);
         for (long index = first; index < first + count; index++) {
             int[][] columns = load(index);
-int row = row(index, columns);
-for (int[] column : columns) { bytes.putInt(column[row]); }
+            int row = row(index, columns);
+            for (int[] column : columns) {
+                bytes.putInt(column[row]);
+            }
         }
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }

@@ -47,7 +47,7 @@ final class ArchiveRepair {
     private final TreeMap<Digest, FileId> missing = new TreeMap<>();
     private long checkedBytes;
     private long warnMicros;
-private long scrubMicros;
+    private long scrubMicros;
 
     ArchiveRepair(Archive archive, IntStream others, long answerMicros, Consumer<TransferEffect> effects) {
         this.archive = archive;
@@ -117,8 +117,11 @@ private long scrubMicros;
     }
 
     /** On a stable checkpoint, at most once a timeout: verify the next file, so that damage is found before a command needs it. */
-    void scrub(long nowMicros) { if (nowMicros < scrubMicros) { return; }
-scrubMicros = nowMicros + answerMicros;
+    void scrub(long nowMicros) {
+        if (nowMicros < scrubMicros) {
+            return;
+        }
+        scrubMicros = nowMicros + answerMicros;
         goOn(nowMicros);
         if (unscrubbed.isEmpty()) {
             unscrubbed.addAll(archive.topFiles());

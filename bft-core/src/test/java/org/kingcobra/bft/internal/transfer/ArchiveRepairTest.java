@@ -86,7 +86,8 @@ class ArchiveRepairTest {
         own.archive().store().put(root, root.bytes());
 
         for (int i = 0; i < BLOCKS && repair.isComplete(); i++) {
-            nowMicros += 1_000; repair.scrub(nowMicros);
+            nowMicros += 1_000;
+            repair.scrub(nowMicros);
         }
 
         complete();
