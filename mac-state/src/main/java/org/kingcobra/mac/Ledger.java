@@ -12,6 +12,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.Framed.MalformedCommandException;
 import org.kingcobra.mac.Reaper.Retiring;
@@ -44,6 +45,7 @@ public final class Ledger implements Service, StakeRegistry {
     private final EscrowDesk escrowDesk;
     private final Escrows escrows;
     private final SlipDesk slipDesk;
+    private final TransactionDesk transactionDesk;
     private final Reaper reaper;
     private final Retiring retiring;
     private final Fines fines;
@@ -63,6 +65,7 @@ public final class Ledger implements Service, StakeRegistry {
         escrows = new Escrows(state, space);
         escrowDesk = new EscrowDesk(state, rule, columns, escrows);
         slipDesk = new SlipDesk(state, rule, escrows, Ed25519.fastest());
+        transactionDesk = new TransactionDesk(state, rule, escrows, space);
         reaper = new Reaper(state, space);
         retiring = new Retiring(state, rule, columns, reaper);
         fines = new Fines(state, reaper);
@@ -71,7 +74,13 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** Where every replica of a group mounts its ledger. */
     public static Mount mount(LedgerConfiguration configuration) {
-        return new Mount(TAG, NAME, space -> new Ledger(configuration, space));
+        return new Mount(
+                TAG, NAME, space -> new Ledger(configuration, space), LedgerConfiguration.CODEC.encode(configuration));
+    }
+
+    /** The ledger of a stored {@link Mount#configuration}. */
+    public static Mount mount(ByteString configuration) throws MalformedStateException {
+        return mount(LedgerConfiguration.CODEC.decode(configuration));
     }
 
     @Override
@@ -122,11 +131,20 @@ public final class Ledger implements Service, StakeRegistry {
                         .match(
                                 slip -> slipDesk.redeem(slip, command, context),
                                 reason -> Reply.malformed("expected a payment slip"));
+            case LedgerCommand.COMMIT_FIELD_NUMBER,
+                    LedgerCommand.OUTCOME_FIELD_NUMBER,
+                    LedgerCommand.RECEIPTS_FIELD_NUMBER -> transactionDesk.apply(framed, command, context);
             case LedgerCommand.MINT_FIELD_NUMBER -> minting.mint(Mint.parseFrom(body), command);
             case LedgerCommand.REAP_FIELD_NUMBER ->
                 Reply.done(ByteString.copyFromUtf8(Integer.toString(reaper.reap())));
             default -> queries.answer(framed, command);
         };
+    }
+
+    /** Answers the queries of a {@link HopReader}. */
+    @Override
+    public Reply read(ByteString query) {
+        return HopReader.answer(state, query);
     }
 
     private void read(ByteString body, Shape shape) throws InvalidProtocolBufferException {
@@ -140,6 +158,7 @@ public final class Ledger implements Service, StakeRegistry {
     public void onTime(Ordered cause, Context context) {
         state.books.undone(); // as before a command
         state.onTime(cause.agreedTimeMicros());
+        transactionDesk.onTime(cause.agreedTimeMicros());
         escrowDesk.onTime(cause.agreedTimeMicros(), context);
         reaper.onTime(cause.agreedTimeMicros());
         state.books.balance();

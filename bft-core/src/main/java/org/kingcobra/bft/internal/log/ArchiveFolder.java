@@ -32,7 +32,7 @@ final class ArchiveFolder {
         path = replica.toAbsolutePath().resolve("archive");
     }
 
-    private Path subfolder(String file) {
+    Path subfolder(String file) {
         return path.resolve(file.substring(0, 2));
     }
 
