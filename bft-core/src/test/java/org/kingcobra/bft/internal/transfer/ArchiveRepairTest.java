@@ -86,6 +86,7 @@ class ArchiveRepairTest {
         own.archive().store().put(root, root.bytes());
 
         for (int i = 0; i < BLOCKS && repair.isComplete(); i++) {
+            nowMicros += 1_000;
             repair.scrub(nowMicros);
         }
 
