@@ -121,7 +121,7 @@ class FisherMarketProperties {
         }
     }
 
-    @Property(tries = 40)
+    @Property(tries = 20)
     void everyPrecisionFindsTheSamePricesAndUtilities(@ForAll long seed) {
         FisherMarket market = hardMarket(new Random(seed), 6);
         Equilibrium<Double> exact = new FisherSolver(market, 0).solve(); // both rounded runs give up

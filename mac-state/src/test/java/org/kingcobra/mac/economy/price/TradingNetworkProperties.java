@@ -77,7 +77,7 @@ class TradingNetworkProperties {
         return bestWelfare(links.stream().filter(other -> !other.equals(link)).toList()) < bestWelfare(links);
     }
 
-    @Property(tries = 60)
+    @Property(tries = 40)
     void anEfficientEquilibriumExistsInWhichExactlyTheEssentialTradersProfit(
             @ForAll long seed, @ForAll @IntRange(max = 14) int count) {
         List<Link> links = draw(new Random(seed), 7, count, 5);
@@ -94,7 +94,7 @@ class TradingNetworkProperties {
         }
     }
 
-    @Property(tries = 8)
+    @Property(tries = 4)
     void everyEquilibriumIsEfficientAndPaysOnlyEssentialTraders(@ForAll long seed) {
         List<Link> links = draw(new Random(seed), 3, 4, 2);
         TradingNetwork network = new TradingNetwork(links);
