@@ -222,7 +222,7 @@ class StockExchangeTest {
         assertFalse(sweep.rests());
         replica.advanceTo(START_MICROS + 1_000); // removes only half of the rest
         assertEquals(List.of(), done(buy(ANN, 1, 1)).fills());
-assertEquals(STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ANN).shares("KC", ISSUER.id())));
+        assertEquals(STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ANN).shares("KC", ISSUER.id())));
     }
 
     @Test
