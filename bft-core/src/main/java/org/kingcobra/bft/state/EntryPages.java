@@ -26,7 +26,8 @@ public final class EntryPages<K extends Comparable<K>, V> {
     /** Of the size of other pages: an entry that changes has the rest of its page encoded again. */
     private static final int SHARE = 8;
     /** Changes that are remembered whether or not there are as many entries. */
-    private static final int CHANGES_MIN = 64;
+    /** Small, so that simulations with a few clients reach {@link #forgetWhatCameAndWent}. */
+    private static final int CHANGES_MIN = 4;
 
     /** A page as small as this keeps its bytes: they take less memory than what describes the page. */
     private static final int KEPT_BYTES_MAX = 128;
