@@ -42,9 +42,14 @@ public final class Simulation {
 
     /** As {@link #generate(long, int)}, with a workload by its name. */
     public static Scenario generate(long seed, int replicas, String workloadName) {
+        return generate(seed, replicas, Workloads.named(workloadName));
+    }
+
+    /** As {@link #generate(long, int)}, for a workload of the caller's own. */
+    public static Scenario generate(long seed, int replicas, Workload workload) {
         RandomStream random = RandomStream.named(seed, "scenario");
         Swarm swarm = Swarm.draw(random, replicas);
-        Workload workload = Workloads.named(workloadName);
+
         FaultPlan plan = PlanGenerator.generate(random, swarm);
         return new Scenario(
                 replicas,

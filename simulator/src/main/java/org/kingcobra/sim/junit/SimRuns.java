@@ -79,7 +79,7 @@ final class SimRuns {
         Marks reached = new Marks();
         for (int number = 0; number < test.schedules(); number++) {
             long seed = RandomStream.named(test.seed(), "schedule " + number).nextLong();
-            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas())));
+            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload())));
             if (!report.isClean()) {
                 throw failure(smallest(report), "schedule " + (number + 1) + " of " + test.schedules());
             }

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.junit;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,6 +28,11 @@ import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+import org.kingcobra.sim.workload.Workloads;
 
 /** What happens to tests of good and of broken services. */
 class SimRunsTest {
@@ -48,6 +54,43 @@ class SimRunsTest {
     @SimTest(schedules = 30)
     void aGoodServicePasses(Sim sim) {
         sim.stateMachine(Counting::new, SimRunsTest::add).byzantineClients(ClientFaultKind.CONFLICTING);
+    }
+
+    @Test
+    void everyScheduleHasAgreedTimeIfTheWorkloadNeedsIt() {
+        Sim sim = new Sim()
+                .workload(new Timed(Workloads.named("counter")))
+                .noFaults()
+                .mustReach(Mark.TIME_AGREED);
+
+        assertDoesNotThrow(runs(sim, 1)::run);
+    }
+
+    private record Timed(Workload plain) implements Workload {
+        @Override
+        public String name() {
+            return "timed";
+        }
+
+        @Override
+        public Size size() {
+            return plain.size();
+        }
+
+        @Override
+        public boolean needsTime() {
+            return true;
+        }
+
+        @Override
+        public Workload sized(Size size) {
+            return new Timed(plain.sized(size));
+        }
+
+        @Override
+        public Session begin(Setting setting) {
+            return plain.begin(setting);
+        }
     }
 
     @SimTest(schedules = 20)
