@@ -23,8 +23,8 @@ final class EscrowDesk {
     /** Escrows that one advance of time refunds; the others wait for the next. */
     static final int REFUNDS_PER_TICK_MAX = 64;
     /**
-     * Agreed time for which coins can be set aside for slips. In two days a coin moves some 360,000 times at the most; further back the
-     * ledger could not look for one that its payer gave away.
+     * Agreed time for which coins can be set aside for slips. In two days a coin moves some 360,000 times at the most; that bounds the
+     * search for one that its payer gave away.
      */
     static final long SLIP_MICROS_MAX = 2 * 86_400_000_000L;
     /** Coins that one advance of time refunds, but for those of the last escrow. */

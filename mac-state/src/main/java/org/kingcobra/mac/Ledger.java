@@ -20,6 +20,7 @@ import org.kingcobra.mac.SpendColumns.Shape;
 import org.kingcobra.mac.wire.EscrowName;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Mint;
+import org.kingcobra.mac.wire.TracedSlip;
 
 /**
  * The replicated ledger: which coins exist, who holds each, and how each came to them. Every command is one step: there is no state
@@ -86,20 +87,19 @@ public final class Ledger implements Service, StakeRegistry {
     @Override
     public Reply apply(Ordered command, Context context) {
         try {
-            state.books.undone(); // the host has undone any command that ended in an exception
+            state.books.undone(); // a call of a service above may have thrown
             Reply reply = execute(Framed.read(command.payload()), command, context);
             if (reply.effective()) {
                 state.books.balance();
-            } else {
-                state.books.undone();
             }
             return reply;
         } catch (MalformedCommandException e) {
-            state.books.undone();
             return Reply.malformed(COMMAND_EXPECTED + ": " + e.getMessage());
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) { // whose texts are a library's
-            state.books.undone();
             return Reply.malformed(COMMAND_EXPECTED);
+        } finally {
+            // The host undoes a command that is refused or throws. The next caller may be a service above.
+            state.books.undone();
         }
     }
 
@@ -126,11 +126,11 @@ public final class Ledger implements Service, StakeRegistry {
                 escrowDesk.release(EscrowDesk.id(EscrowName.parseFrom(body)), command, context);
             case LedgerCommand.REFUND_FIELD_NUMBER ->
                 escrowDesk.refund(EscrowDesk.id(EscrowName.parseFrom(body)), command, context);
-            case LedgerCommand.REDEEM_FIELD_NUMBER ->
-                PaymentSlip.decode(body)
-                        .match(
-                                slip -> slipDesk.redeem(slip, command, context),
-                                reason -> Reply.malformed("expected a payment slip"));
+            case LedgerCommand.REDEEM_FIELD_NUMBER -> redeem(body, 0, command, context);
+            case LedgerCommand.REDEEM_TRACED_FIELD_NUMBER -> {
+                TracedSlip traced = TracedSlip.parseFrom(body);
+                yield redeem(traced.getSlip(), traced.getSpentHop(), command, context);
+            }
             case LedgerCommand.COMMIT_FIELD_NUMBER,
                     LedgerCommand.OUTCOME_FIELD_NUMBER,
                     LedgerCommand.RECEIPTS_FIELD_NUMBER -> transactionDesk.apply(framed, command, context);
@@ -139,6 +139,13 @@ public final class Ledger implements Service, StakeRegistry {
                 Reply.done(ByteString.copyFromUtf8(Integer.toString(reaper.reap())));
             default -> queries.answer(framed, command);
         };
+    }
+
+    private Reply redeem(ByteString signed, long spentHop, Ordered command, Context context) {
+        return PaymentSlip.decode(signed)
+                .match(
+                        slip -> slipDesk.redeem(slip, spentHop, command, context),
+                        reason -> Reply.malformed("expected a payment slip"));
     }
 
     /** Answers the queries of a {@link HopReader}. */

@@ -19,6 +19,7 @@ import org.kingcobra.mac.wire.Reap;
 import org.kingcobra.mac.wire.ReceiptsQuery;
 import org.kingcobra.mac.wire.Retire;
 import org.kingcobra.mac.wire.SupplyQuery;
+import org.kingcobra.mac.wire.TracedSlip;
 import org.kingcobra.mac.wire.TrailQuery;
 import org.kingcobra.mac.wire.Transfer;
 
@@ -200,6 +201,16 @@ public final class LedgerCommands {
     /** Brings a payment slip; to be signed by the receiver whom it names. */
     public static ByteString redeem(PaymentSlip slip) {
         return encode(LedgerCommand.newBuilder().setRedeem(slip.toMessage()));
+    }
+
+    /**
+     * As {@link #redeem(PaymentSlip)}, where the ledger's own search for a double spend would be too much work.
+     *
+     * @param spentHop the number of the hop by which a coin of the slip left the payer; a wrong one is ignored
+     */
+    public static ByteString redeem(PaymentSlip slip, long spentHop) {
+        return encode(LedgerCommand.newBuilder()
+                .setRedeemTraced(TracedSlip.newBuilder().setSlip(slip.encode()).setSpentHop(spentHop)));
     }
 
     /** Executes a joint transaction. Any client may send it, and pays for its work. */

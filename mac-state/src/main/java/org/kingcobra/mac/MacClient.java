@@ -257,9 +257,9 @@ public final class MacClient {
      */
     public record Redeemed(LedgerStatus status, Optional<DoubleSpend> evidence) {}
 
-    /** Brings a payment slip that names me. */
+    /** Brings a payment slip that names me. Finding an old double spend may take one more command for each 128 hops since. */
     public CompletableFuture<Redeemed> redeem(PaymentSlip slip) {
-        return submit(LedgerCommands.redeem(slip)).thenApply(reply -> {
+        return new Redemption(this, slip).run().thenApply(reply -> {
             LedgerStatus status = LedgerStatus.of(reply);
             return new Redeemed(
                     status,

@@ -3,6 +3,7 @@ package org.kingcobra.mac;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
@@ -10,6 +11,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
@@ -25,6 +27,9 @@ final class SlipDesk {
     /** To prove four records and to bring the roots up to date. */
     private static final int EVIDENCE_STEPS = 8_192;
 
+    /** To read two archived hops, and to compare one with all coins of a slip. */
+    private static final int TRACED_STEPS = 8_192;
+
     private final LedgerState state;
     private final TransferRule rule;
     private final Escrows escrows;
@@ -37,7 +42,8 @@ final class SlipDesk {
         this.signatures = signatures;
     }
 
-    Reply redeem(PaymentSlip slip, Ordered command, Context context) {
+    /** @param spentHop the hop that the receiver believes to be a double spend, or 0 */
+    Reply redeem(PaymentSlip slip, long spentHop, Ordered command, Context context) {
         state.work.spend(SIGNATURE_STEPS);
         if (!slip.isSigned(new Digest(state.group(command)), signatures)) {
             return Reply.refused(LedgerStatus.SLIP_NOT_SIGNED);
@@ -50,6 +56,9 @@ final class SlipDesk {
         }
         if (!state.hasRoom(slip.spends().size(), slip.receiver())) {
             return Reply.refused(LedgerStatus.LEDGER_FULL);
+        }
+        if (movesAPromisedCoin(slip, spentHop) && givenAway(slip).test(spentHop)) {
+            return Reply.ended(LedgerStatus.DOUBLE_SPEND, evidence(slip, spentHop, context));
         }
         int mark = state.mark();
         if (slip.escrow() > 0) {
@@ -92,28 +101,44 @@ final class SlipDesk {
         return LedgerStatus.DONE;
     }
 
-    /** Looks for a coin of the slip that the payer gave away by their own will, to anybody but the slip's receiver. */
+    /** Looks for a coin of the slip that the payer gave away. */
     private Optional<ByteString> accusation(PaymentSlip slip, Context context) {
-        int payer = state.participants.number(slip.payer());
-        int receiver = state.participants.number(slip.receiver());
+        LongPredicate givenAway = givenAway(slip);
         for (Spend spend : slip.spends()) {
             int coin = (int) spend.coin().serial();
             if (state.exists(spend.coin().serial()) && spend.hop() < state.position(coin)) {
                 long spent = rule.hopAfter(coin, spend.hop());
-                long owned = state.hops.previous(spent);
-                boolean gaveAway = state.hops.receiver(owned) == payer
-                        && state.hops.receiver(spent) != receiver
-                        && state.hops.kind(spent).isSpentByHolder();
-                if (gaveAway) {
-                    return Optional.of(evidence(slip, owned, spent, context));
+                if (givenAway.test(spent)) {
+                    return Optional.of(evidence(slip, spent, context));
                 }
             }
         }
         return Optional.empty();
     }
 
-    private ByteString evidence(PaymentSlip slip, long owned, long spent, Context context) {
+    /** Whether a hop exists, and directly follows one that the slip names. */
+    private boolean movesAPromisedCoin(PaymentSlip slip, long number) {
+        if (number < 1 || number > state.hops.size()) {
+            return false;
+        }
+        state.work.spend(TRACED_STEPS);
+        Hop hop = state.hops.hop(number);
+        return slip.spends().stream()
+                .anyMatch(spend -> spend.coin().serial() == hop.serial() && spend.hop() == hop.position() - 1);
+    }
+
+    /** Tests whether the payer made a hop by their own will, to anybody but the slip's receiver. */
+    private LongPredicate givenAway(PaymentSlip slip) {
+        int payer = state.participants.number(slip.payer());
+        int receiver = state.participants.number(slip.receiver());
+        return spent -> state.hops.kind(spent).isSpentByHolder()
+                && state.hops.receiver(spent) != receiver
+                && state.hops.receiver(state.hops.previous(spent)) == payer;
+    }
+
+    private ByteString evidence(PaymentSlip slip, long spent, Context context) {
         state.work.spend(EVIDENCE_STEPS);
+        long owned = state.hops.previous(spent);
         ByteString evidence = new DoubleSpend(
                         slip,
                         state.hops.proof(owned),

@@ -13,7 +13,9 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
@@ -80,6 +82,40 @@ class DoubleSpendTest {
             cast.harness.execute(BOB, Ledger.TAG, LedgerCommands.transfer(List.of(spend(1, hop, BOB))));
         }
         assertEquals("", Evidence.reasonAgainst(convicted(slip)));
+    }
+
+    @Test
+    void norDoesBuryingItsHopsInTheArchive() {
+        PaymentSlip slip = Evidence.slip(ALICE, EscrowDesk.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
+        cast.transfers(ALICE, spend(1, 0, BOB));
+        for (int period = 0; period < 17; period++) {
+            cast.harness.advanceTo((period + 1) * Cast.CONFIGURATION.budget().periodMicros());
+            List<Spend> renewals = IntStream.rangeClosed(250 * period + 1, 250 * period + 250)
+                    .mapToObj(hop -> spend(1, hop, BOB))
+                    .toList();
+            cast.done(BOB, LedgerCommands.transfer(renewals));
+        }
+        cast.done(Cast.MINT, LedgerCommands.mint(1, 1 << 18, BOB.id()));
+        assertTrue(cast.does(CAROL, LedgerCommands.redeem(slip)).is(HostStatus.TOO_MUCH_WORK));
+
+        MacClient.Redeemed redeemed = client(CAROL).redeem(slip).join();
+
+        assertEquals(LedgerStatus.DOUBLE_SPEND, redeemed.status());
+        assertEquals("", Evidence.reasonAgainst(redeemed.evidence().orElseThrow()));
+    }
+
+    @Test
+    void noHopThatTheReceiverNamesFramesThePayer() {
+        cast.transfers(ALICE, spend(1, 0, ALICE));
+        cast.transfers(ALICE, spend(2, 0, ALICE));
+        cast.transfers(ALICE, spend(2, 1, BOB));
+        PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 1, CAROL));
+        cast.done(CAROL, LedgerCommands.redeem(slip, 4));
+        cast.transfers(CAROL, spend(1, 2, BOB));
+
+        for (long hop = -1; hop <= 9; hop++) {
+            cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, LedgerCommands.redeem(slip, hop));
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.kingcobra.mac.exchange.LimitOrder.TimeInForce.IMMEDIATE_OR_CAN
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.economy.price.CapitalisationIndex;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
@@ -109,6 +111,29 @@ class StockExchangeTest {
     void theLedgerBalancesAndNoServiceThrew() {
         assertEquals(List.of(), ledger().audit());
         assertEquals(List.of(), replica.failures());
+    }
+
+    @Test
+    void aTransferThatRunsOutOfWorkLeavesNothingForTheNextBid() {
+        open(9, 9);
+        List<CoinId> bid = mint(BOB, 5, 1);
+        List<CoinId> coins = mint(ANN, 1, 300);
+        List<Spend> spends = new ArrayList<>();
+        // So many receivers that some are credited before the payer is debited.
+        for (CoinId coin : coins.subList(1, coins.size())) {
+            spends.add(new Spend(
+                    coin,
+                    0,
+                    new ClientId(Digest.of(Codec.LONG.encode(coin.serial())).bytes())));
+        }
+        for (int hop = 0; hop < 200; hop++) {
+            spends.add(new Spend(coins.get(0), hop, ANN.id()));
+        }
+        spends.addAll(Collections.nCopies(3_000, new Spend(coins.get(0), 0, ANN.id())));
+
+        assertTrue(replica.execute(ANN, Ledger.TAG, LedgerCommands.transferBatch(spends))
+                .is(HostStatus.TOO_MUCH_WORK));
+        assertTrue(done(as(BOB).buy("KC", 1, 1, bid, GOOD_TILL_CANCELLED)).rests());
     }
 
     @Test

@@ -1,0 +1,53 @@
+package org.kingcobra.mac;
+
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.mac.ledger.Hop;
+
+/**
+ * The receiver's side of redeeming a slip. A cheat can bury a double spend under more archived hops than one command may
+ * read. The receiver then follows the trails page by page, and names the hop to the ledger.
+ */
+final class Redemption {
+    private final MacClient client;
+    private final PaymentSlip slip;
+
+    Redemption(MacClient client, PaymentSlip slip) {
+        this.client = client;
+        this.slip = slip;
+    }
+
+    CompletableFuture<Reply> run() {
+        return client.submit(LedgerCommands.redeem(slip))
+                .thenCompose(reply -> nextCoin(reply, slip.spends().iterator()));
+    }
+
+    private CompletableFuture<Reply> nextCoin(Reply last, Iterator<Spend> rest) {
+        return last.is(HostStatus.TOO_MUCH_WORK) && rest.hasNext()
+                ? follow(rest.next(), 0, last).thenCompose(reply -> nextCoin(reply, rest))
+                : CompletableFuture.completedFuture(last);
+    }
+
+    /** Answers with the refusal unless the coin went to somebody else. */
+    private CompletableFuture<Reply> follow(Spend spend, long fromHop, Reply refusal) {
+        return client.trail(spend.coin(), fromHop).thenCompose(answer -> {
+            Optional<Trail.Step> oldestSince = answer.value().stream()
+                    .flatMap(trail -> trail.steps().stream())
+                    .filter(step -> step.facts().position() > spend.hop())
+                    .reduce((newer, older) -> older);
+            if (oldestSince.isEmpty()) {
+                return CompletableFuture.completedFuture(refusal);
+            }
+            Hop hop = oldestSince.get().facts();
+            if (hop.position() > spend.hop() + 1) {
+                return follow(spend, hop.previous(), refusal);
+            }
+            return oldestSince.get().holder().equals(slip.receiver())
+                    ? CompletableFuture.completedFuture(refusal)
+                    : client.submit(LedgerCommands.redeem(slip, hop.number()));
+        });
+    }
+}
