@@ -24,6 +24,9 @@ final class SnapshotServer {
     /** So many small answers count as much as one chunk. */
     private static final int SMALL_ANSWERS = 8;
 
+    /** A byte of an archive file counts so many times, because the replica's thread reads and hashes it first. */
+    private static final long FILE_BYTE_WEIGHT = 4;
+
     private record Asked(long sequence, long atMicros) {}
 
     private final long timeoutMicros;
@@ -100,7 +103,11 @@ final class SnapshotServer {
     void askedForFile(int peer, Digest root, Archive archive, long nowMicros) {
         if (allowance.take(peer, leastBytes, nowMicros)) {
             archive.file(root)
-                    .ifPresent(file -> give(peer, new TransferMessage.FoundFile(root, file), file.size(), nowMicros));
+                    .ifPresent(file -> give(
+                            peer,
+                            new TransferMessage.FoundFile(root, file),
+                            FILE_BYTE_WEIGHT * file.size(),
+                            nowMicros));
         }
     }
 

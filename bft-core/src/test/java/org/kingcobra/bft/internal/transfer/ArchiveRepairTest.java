@@ -79,6 +79,17 @@ class ArchiveRepairTest {
     }
 
     @Test
+    void aFloodOfRequestsGetsAQuarterOfTheBytesThatChunksWould() {
+        Digest root = donor.archive().topFiles().get(0).root();
+        int fileBytes = donor.archive().file(root).orElseThrow().size();
+        SnapshotServer server = new SnapshotServer(new TransferSettings(fileBytes, 1_000, 1), effects::add);
+
+        IntStream.range(0, 1_024).forEach(i -> server.askedForFile(1, root, donor.archive(), 0));
+
+        assertTrue(effects.size() > 200 && effects.size() <= 256, effects.size() + " files");
+    }
+
+    @Test
     void scrubbingFindsReportsAndReplacesADamagedFile() {
         complete();
         Digest root = log.path(0).get(2); // of the second tile
