@@ -2,6 +2,7 @@ package org.kingcobra.cli.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Streams;
 import com.google.common.primitives.Doubles;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -162,6 +163,11 @@ final class FlowCommand implements Callable<Integer> {
         }
         if (html.isPresent()) {
             OutputFile.check(html.get());
+            for (Path read : Streams.concat(input.paths(), exchanges.stream(), prices.stream())
+                    .toList()) {
+                boolean isSame = Files.exists(read) && Files.exists(html.get()) && Files.isSameFile(read, html.get());
+                checkArgument(!isSame, "%s is an input: choose another file for --html", read);
+            }
         }
     }
 
@@ -209,6 +215,7 @@ final class FlowCommand implements Callable<Integer> {
             List<GainCycles.Exchange<String>> all = new ArrayList<>();
             TableFiles.read(
                     exchanges.get(),
+                    List.of("from", "to", "given", "received"),
                     row -> all.add(new GainCycles.Exchange<>(
                             row.text("from"), row.text("to"), row.whole("given"), row.whole("received"))));
             report.addGainCycles(all);
@@ -241,7 +248,7 @@ final class FlowCommand implements Callable<Integer> {
 
     private static List<PriceSeries> readPrices(Path file) throws UsageException {
         Map<String, TreeMap<Long, PriceSeries.Point>> goods = new LinkedHashMap<>();
-        TableFiles.read(file, row -> {
+        TableFiles.read(file, List.of("good", "period", "price"), row -> {
             double price = Optional.ofNullable(Doubles.tryParse(row.text("price")))
                     .orElseThrow(() -> new IllegalArgumentException("expected a number as price"));
             PriceSeries.Point point = new PriceSeries.Point(PaymentSource.time(row.text("period")), price);

@@ -111,6 +111,11 @@ final class PaymentSource {
         return input.map(Path::toString).orElse("sample economy, seed " + seed);
     }
 
+    /** The paths that it reads. */
+    Stream<Path> paths() {
+        return Stream.concat(input.stream(), namesFile.stream());
+    }
+
     /** The sample's prices, once it was read. */
     List<PriceSeries> prices() {
         return prices;
@@ -129,6 +134,7 @@ final class PaymentSource {
         if (namesFile.isPresent()) {
             TableFiles.read(
                     namesFile.get(),
+                    List.of("party", "name"),
                     row -> checkArgument(
                             names.put(row.text("party"), row.text("name")) == null, "expected each party once"));
         }
@@ -233,10 +239,7 @@ final class PaymentSource {
 
     private void readTable(Path file, Consumer<PaymentRow> consumer) throws UsageException {
         List<String> chosen = new ArrayList<>();
-        TableFiles.read(file, row -> {
-            if (chosen.isEmpty()) {
-                chosen.addAll(choose(row.columns()));
-            }
+        TableFiles.read(file, header -> chosen.addAll(choose(header)), row -> {
             PaymentRow payment;
             try {
                 payment = parse(row, chosen);

@@ -85,6 +85,8 @@ final class TableFiles {
         void write(List<?> row) throws IOException;
     }
 
+    private record Table(List<String> columns, Stream<Row> rows) {}
+
     private interface Step<T> {
         T run() throws IOException;
     }
@@ -110,18 +112,29 @@ final class TableFiles {
         return new Output(row -> format.printRecord(text, Arrays.copyOf(row.toArray(), schema.getFieldCount())), text);
     }
 
-    /** Reads all rows. An {@link IllegalArgumentException} of the consumer ends the reading with the row's number. */
-    static void read(Path file, Consumer<Row> consumer) throws UsageException {
-        try (Stream<Row> rows = attempt(file, () -> isParquet(file) ? parquet(file) : csv(file))) {
+    /** Reads all rows of a table that must have these columns. */
+    static void read(Path file, List<String> required, Consumer<Row> consumer) throws UsageException {
+        read(
+                file,
+                columns -> checkArgument(
+                        columns.containsAll(required), "expected the columns %s, found %s", required, columns),
+                consumer);
+    }
+
+    /** Reads the names of the columns, then all rows. An {@link IllegalArgumentException} of a consumer ends the reading. */
+    static void read(Path file, Consumer<List<String>> header, Consumer<Row> consumer) throws UsageException {
+        Table table = attempt(file, () -> isParquet(file) ? parquet(file) : csv(file));
+        long number = 1;
+        try (Stream<Row> rows = table.rows) {
+            header.accept(table.columns);
             Iterator<Row> rest = rows.iterator();
             while (attempt(file, rest::hasNext)) {
                 Row row = rest.next();
-                try {
-                    consumer.accept(row);
-                } catch (IllegalArgumentException e) {
-                    throw new UsageException(SafeText.line(file + ":" + row.number + ": " + e.getMessage()));
-                }
+                number = row.number;
+                consumer.accept(row);
             }
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(SafeText.line(file + ":" + number + ": " + e.getMessage()));
         }
     }
 
@@ -160,7 +173,7 @@ final class TableFiles {
         }
     }
 
-    private static Stream<Row> csv(Path file) throws IOException {
+    private static Table csv(Path file) throws IOException {
         String header = firstLine(file);
         char delimiter = Collections.max(
                 List.of(',', ';', '\t'),
@@ -179,9 +192,12 @@ final class TableFiles {
                 throw new IOException("expected a header line, found an empty file");
             }
             List<String> columns = lowerCase(records.next().toList());
-            return Streams.stream(records)
-                    .map(found -> new Row(parser.getCurrentLineNumber(), columns, Arrays.asList(found.values())))
-                    .onClose(() -> Closeables.closeQuietly(reader));
+            return new Table(
+                    columns,
+                    Streams.stream(records)
+                            .map(found ->
+                                    new Row(parser.getCurrentLineNumber(), columns, Arrays.asList(found.values())))
+                            .onClose(() -> Closeables.closeQuietly(reader)));
         } catch (IOException | UncheckedIOException e) {
             reader.close();
             throw e;
@@ -192,7 +208,7 @@ final class TableFiles {
         return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     }
 
-    private static Stream<Row> parquet(Path file) throws IOException {
+    private static Table parquet(Path file) throws IOException {
         MessageType schema =
                 ParquetReader.readMetadata(file.toFile()).getFileMetaData().getSchema();
         for (Type field : schema.getFields()) {
@@ -221,6 +237,7 @@ final class TableFiles {
                 return new Row(++number, columns, Arrays.asList(cells));
             }
         };
-        return ParquetReader.streamContent(file.toFile(), hydrator, path -> schema.getFieldIndex(path[0]));
+        return new Table(
+                columns, ParquetReader.streamContent(file.toFile(), hydrator, path -> schema.getFieldIndex(path[0])));
     }
 }

@@ -105,6 +105,22 @@ class FlowCommandTest {
     }
 
     @Test
+    void theReportNeverReplacesAnInput() throws IOException {
+        String text = "payer,payee,amount\na,b,5\n";
+        String table = file("only.csv", text);
+        assertEquals(2, CommandRun.of("flow", "--input", table, "--html", table).status());
+        assertEquals(text, Files.readString(Path.of(table)));
+    }
+
+    @Test
+    void aTableOfOneRowNeedsItsHeader() throws IOException {
+        for (String option : List.of("--names", "--prices", "--exchanges")) {
+            CommandRun run = CommandRun.of("flow", "--input", EXAMPLE, option, file("row.csv", "a,Ann\n"));
+            assertTrue(run.status() == 2 && run.err().contains("expected the columns"), run::toString);
+        }
+    }
+
+    @Test
     void unusableInputIsExplained() throws IOException {
         Map.of(
                         file("a.parquet", "no Parquet at all"),
@@ -113,6 +129,8 @@ class FlowCommandTest {
                         "--columns",
                         file("c.csv", ""),
                         "empty file",
+                        file("d.csv", "a,b,5\n"),
+                        "--columns",
                         "absent.csv",
                         "does not exist",
                         EXAMPLE,

@@ -340,7 +340,7 @@ class RecountIT {
         List<String> rows = new ArrayList<>();
         for (Path file : contents(table).keySet()) {
             if (TableFiles.isParquet(file)) {
-                TableFiles.read(file, row -> rows.add(String.join(" ", row.cells())));
+                TableFiles.read(file, List.of(), row -> rows.add(String.join(" ", row.cells())));
             }
         }
         return rows.stream().sorted().toList();
