@@ -128,6 +128,7 @@ public final class HopReader implements Iterator<CoinMove> {
 
     /** The replica's side: answers any bytes. */
     static Reply answer(LedgerState state, ByteString bytes) {
+        state.work.spend(bytes.size());
         LedgerRead read;
         try {
             read = LedgerRead.parseFrom(bytes);

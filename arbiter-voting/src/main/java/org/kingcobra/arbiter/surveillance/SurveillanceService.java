@@ -69,7 +69,7 @@ public final class SurveillanceService implements Service {
 
     /** Only the authority chooses sectors and audits them. */
     public static Mount mount(ClientId authority) {
-        return new Mount(TAG, NAME, space -> new SurveillanceService(space, authority));
+        return new Mount(TAG, NAME, space -> new SurveillanceService(space, authority), authority.key());
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -80,7 +81,14 @@ public final class StockExchange implements Service {
 
     /** With other terms for resting orders. An order lasts for the idle period, at most as long as a ledger's escrow. */
     public static Mount mount(ClientId authority, Leases.Terms terms) {
-        return new Mount(TAG, NAME, space -> new StockExchange(space, authority, terms));
+        Digest configuration = Digest.hasher()
+                .add(authority.key())
+                .add(terms.places())
+                .add(terms.placesPerOwner())
+                .add(terms.idleMicros())
+                .add(terms.graceMicros())
+                .digest();
+        return new Mount(TAG, NAME, space -> new StockExchange(space, authority, terms), configuration.bytes());
     }
 
     @Override
