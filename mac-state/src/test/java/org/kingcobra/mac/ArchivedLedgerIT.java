@@ -1,6 +1,7 @@
 package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,31 @@ class ArchivedLedgerIT {
         }
     }
 
+    /** A replica executes only while it has all its files. */
+    private static void orderUntilAllExecute(ReplicaGroup group, Client client) {
+        for (int seat = 0; seat < 4; seat++) {
+            long newest = IntStream.range(0, 4)
+                    .mapToLong(other -> group.status(other).sequence())
+                    .max()
+                    .orElseThrow();
+            while (group.status(seat).sequence() <= newest) {
+                assertTrue(group.status(seat).running(), "replica " + seat + " has stopped");
+                client.execute(Ledger.TAG, LedgerCommands.supply());
+            }
+        }
+    }
+
+    private static void assertReadsSurviveDamage(ReplicaGroup group, Client client, List<Path> files)
+            throws IOException {
+        orderUntilAllExecute(group, client);
+        damage(files.get(0));
+        damage(files.get(1));
+
+        assertTrue(client.read(Ledger.TAG, HopReader.query(50_000, 1)).isDone());
+
+        orderUntilAllExecute(group, client);
+    }
+
     @Test
     void lostFilesComeBackFromPeersAndNeverChangeAnAnswer() throws IOException {
         try (ReplicaGroup group = start();
@@ -80,6 +106,7 @@ class ArchivedLedgerIT {
         try (ReplicaGroup group = start();
                 Client client = group.client(MINT)) {
             assertProved(client, 1);
+            assertReadsSurviveDamage(group, client, files);
             damage(files.get(3));
             assertProved(client, 1_000);
             // The query stops replica 3, unless scrubbing finds the damage first.

@@ -96,6 +96,11 @@ public final class Archive {
         return Optional.empty();
     }
 
+    /** Whether {@link #takeLost} would return a file. */
+    public boolean hasLost() {
+        return !lost.isEmpty();
+    }
+
     /** The files that reads found missing or damaged since the last call. */
     public List<Digest> takeLost() {
         List<Digest> taken = lost.isEmpty() ? List.of() : List.copyOf(lost);

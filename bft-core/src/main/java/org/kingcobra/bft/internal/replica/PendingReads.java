@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.ArchiveException;
 
 /**
  * Unordered reads that wait until this replica has executed what they demand (rule 15). A read that finds no room or
@@ -93,7 +94,19 @@ public final class PendingReads {
         return stepsLeft <= 0 && !byClient.isEmpty();
     }
 
+    /** On a lost archive file: hold the read. It has changed nothing, and the file is fetched from the peers. */
     private boolean tryAnswer(ReadRequest request) {
+        try {
+            return answer(request);
+        } catch (ArchiveException e) {
+            if (!host.get().archive().hasLost()) {
+                throw e; // The device has failed.
+            }
+            return false;
+        }
+    }
+
+    private boolean answer(ReadRequest request) {
         ReplicaHost state = host.get();
         Optional<ReadMark> current =
                 stepsLeft <= 0 || state.sequence() < request.minimum() ? Optional.empty() : mark.get();

@@ -62,7 +62,7 @@ final class ArchiveRepair {
     }
 
     boolean isComplete() {
-        return unchecked.isEmpty() && missing.isEmpty();
+        return unchecked.isEmpty() && missing.isEmpty() && !archive.hasLost();
     }
 
     private boolean canCheck() {
@@ -70,7 +70,7 @@ final class ArchiveRepair {
     }
 
     long nextWakeMicros(long nowMicros) {
-        if (canCheck()) {
+        if (canCheck() || archive.hasLost()) {
             return nowMicros;
         }
         return missing.isEmpty()
