@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
@@ -76,7 +77,9 @@ final class EndlessSection {
             long[] atRest = new long[SAMPLES];
             long firstTransfers = 0;
             for (int sample = 0; sample < SAMPLES; sample++) {
-                transferUntil(load, scale.endlessTransfers() * (sample + 1) / SAMPLES);
+                long count = scale.endlessTransfers() * (sample + 1) / SAMPLES;
+                Load stretch = unused -> transferUntil(load, count);
+                windows.add(stretch.measure(0));
                 firstTransfers = sample == 0 ? transfers : firstTransfers;
                 long loaded = CapacitySection.liveHeapBytes() - empty - purses.heapBytes();
                 for (int i = 0; i < CapacitySection.PROBES; i++) { // until old checkpoints and batches are dropped
@@ -100,13 +103,19 @@ final class EndlessSection {
         }
     }
 
-    private void transferUntil(Load load, long count) {
+    /** Joins its short windows into one, because their histograms would count as growth of the heap. */
+    private Window transferUntil(Load load, long count) {
+        Histogram latency = new Histogram(Window.LATENCY_DIGITS);
+        long before = transfers;
+        long nanos = 0;
         do {
             stage.report(transfers + " of " + scale.endlessTransfers() + " transfers");
-            Window window = load.measure(Math.min(scale.pace().windowNanos(), Pace.QUICK.windowNanos()));
-            windows.add(window);
+            Window window = load.run(Math.min(scale.pace().windowNanos(), Pace.QUICK.windowNanos()));
+            latency.add(window.latencyNanos());
+            nanos += window.nanos();
             transfers += window.operations();
         } while (transfers < count);
+        return new Window(transfers - before, nanos, latency, Window.NOT_MEASURED);
     }
 
     private void proveAfterRestart(GroupOptions options) {
