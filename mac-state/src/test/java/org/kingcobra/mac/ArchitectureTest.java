@@ -96,6 +96,14 @@ class ArchitectureTest {
                     "bftsmart..");
 
     @ArchTest
+    static final ArchRule theExchangeUsesNoPricesInFloatingPoint = noClasses()
+            .that()
+            .resideInAPackage("org.kingcobra.mac.exchange..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("org\\.kingcobra\\.mac\\.economy\\.(?!price\\.CapitalisationIndex).*");
+
+    @ArchTest
     static final ArchRule tablesKnowNoRuleOfMoney = noClasses()
             .that()
             .resideInAPackage("org.kingcobra.mac.ledger..")
