@@ -30,6 +30,7 @@ import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Facts;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.kernel.SimClock;
 import org.kingcobra.sim.kernel.SimClock.BusyPeriods;
 import org.kingcobra.sim.kernel.SimDisk;
@@ -289,6 +290,7 @@ final class SimReplica {
     private final class World implements ReplicaIo {
         private final long run;
         private Optional<SimMessage.Ordering> latest = Optional.empty();
+        private boolean hasSynced;
 
         World(long run) {
             this.run = run;
@@ -302,13 +304,19 @@ final class SimReplica {
         @Override
         public void sync(long position) {
             if (isAlive()) {
-                disk.sync(() -> clock.run(() -> guarded(() -> synced(position, run))));
+                disk.sync(() -> {
+                    hasSynced = true;
+                    clock.run(() -> guarded(() -> synced(position, run)));
+                });
             }
         }
 
         @Override
         public void send(int to, Message message) {
             if (isAlive()) {
+                if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
+                    group.violate(new Violation("I15", group.nowMicros(), seat, 0, "it votes before its first sync"));
+                }
                 outbox.send(to, wrapped(message));
             }
         }
