@@ -85,7 +85,9 @@ class FaultyReplicasIT {
     void theGroupGoesOnWithRightAnswers(Behaviour behaviour, @TempDir Path folder) {
         boolean needsRestarts = AT_RESTARTS.contains(behaviour);
         int faulty = needsRestarts ? 1 : 0; // Replica 0 leads first.
-        GroupOptions options = needsRestarts ? PATIENT.withFolder(folder, Durability.DURABLE) : PATIENT;
+        // A leader may be replaced before a correct replica has seen both proposals. Restarts let it lead again.
+        boolean mayRestart = needsRestarts || PROVABLE.contains(behaviour);
+        GroupOptions options = mayRestart ? PATIENT.withFolder(folder, Durability.DURABLE) : PATIENT;
         try (FaultyReplicas replicas = FaultyReplicas.start(4, options, Mount.of(Counting::new));
                 Client client = replicas.group().client(Identities.generate())) {
             replicas.begin(faulty, behaviour);
@@ -98,7 +100,7 @@ class FaultyReplicasIT {
                 assertTrue(
                         System.nanoTime() - startNanos < GIVE_UP_NANOS,
                         () -> "not played or not named: " + replicas.acted());
-                if (needsRestarts) {
+                if (needsRestarts || (mayRestart && round > 0)) {
                     restart(replicas.group(), round % 4, behaviour, client);
                 }
                 count(client, behaviour == Behaviour.SLOW_LEADER ? SLOW_ANSWERS : ANSWERS);
