@@ -93,11 +93,15 @@ class CourtWorkloadTest {
 
     private void hear(int clients) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            String text = "v1:4:" + seed + ":court:4.8.16.1048576.1024.200000.50000.500000:" + clients + ".30.8.10000"
-                    + ":1000000:within.clock20000:none";
-            SimReport report = Simulation.run(Scenario.parse(text), new Noted(new CourtWorkload(), reasons));
-            assertEquals(List.of(), report.violations(), text);
+            hear(clients, seed);
         }
+    }
+
+    private void hear(int clients, int seed) {
+        String text = "v1:4:" + seed + ":court:4.8.16.1048576.1024.200000.50000.500000:" + clients + ".30.8.10000"
+                + ":1000000:within.clock20000:none";
+        SimReport report = Simulation.run(Scenario.parse(text), new Noted(new CourtWorkload(), reasons));
+        assertEquals(List.of(), report.violations(), text);
     }
 
     @Test
@@ -117,6 +121,10 @@ class CourtWorkloadTest {
     @Test
     void aPanelOfFourConvicts() {
         hear(5);
+        // Only about one run in six lasts until a conviction.
+        for (int seed = SEEDS; seed < 5 * SEEDS && !reasons.contains(Reason.PANEL_FOUND_GUILTY); seed++) {
+            hear(5, seed);
+        }
         assertTrue(reasons.contains(Reason.PANEL_FOUND_GUILTY), reasons.toString());
     }
 }
