@@ -206,6 +206,20 @@ class DrawnSchedulesTest {
                         .violations());
     }
 
+    @Test
+    void aSnapshotInSlicesMayKeepTheLogOneCheckpointLonger() {
+        Scenario scenario = Scenario.parse(
+                "v1:4:2581990973015536787:market:4.4.8.400.16.250000.125000.1250000+5000.16384.1:1.100.4.73"
+                        + "170:3000000:within.clock300000:links,0-ever,100,300,10000,0,0+byz,0,0-ever,RECANTING+crash"
+                        + ",3,2308325+restart,3,2482684,SYNCED_PREFIX+part,2309349-2309780,0.1/2.3+crash,0,2309149,AC"
+                        + "CEPTS+restart,0,2905564,KILLED+crash,1,2904161,ACCEPTS+restart,1,3303409,SYNCED_PREFIX+cra"
+                        + "sh,2,3299874,ACCEPTS+restart,2,3580957,KILLED+links,2623269-2650571,0,3000,0,100000,10000+"
+                        + "crash,3,2809836+restart,3,2826318,KILLED+crash,0,2809836,ACCEPTS+restart,0,2860369,SYNCED_"
+                        + "PREFIX");
+
+        assertEquals(List.of(), Simulation.run(scenario).violations());
+    }
+
     /** A run that still waited for that client would never check whether the replicas converge. */
     @Test
     void aRunEndsWhenAClientCrashesWithItsLastOperationUnsent() {

@@ -14,14 +14,14 @@ import org.kingcobra.sim.kernel.SimDisk.DiskUse;
  *
  * <p>A checkpoint is settled when a sync is confirmed that was asked for after it had become stable on a disk that took writes. Then
  * a log needs two snapshots and the records after the older one; a replica votes at most 2K + W, that is three checkpoints, beyond
- * a stable one, and does so before it begins another file for that: nothing of it was begun before the checkpoint that settled four
+ * a stable one, and does so before it begins another file for that: nothing of it was begun before the checkpoint that settled five
  * before, but for pages of the state, of which the files that one snapshot needs hold twice as much as the largest of them at most. What a
  * crash leaves may be older until as many have settled after the last checkpoint before it. On a disk that is full
  * or fails, or before its syncs, nothing settles and nothing has to go.
  */
 final class DiskBounds implements Check {
-    /** The newest settled one and the four before. */
-    private static final int SETTLED_NEEDED = 5;
+    /** The newest settled one and five before. One of these allows for slices, which may end only at the next checkpoint. */
+    private static final int SETTLED_NEEDED = 6;
 
     /** Of each file of pages that a snapshot shares with those before, all that are newer are smaller together. */
     private static final int PAGE_FILES = 16;

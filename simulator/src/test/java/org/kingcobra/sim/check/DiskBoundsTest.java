@@ -19,7 +19,7 @@ class DiskBoundsTest {
     private static final ResourceUsage NOTHING = new ResourceUsage(0, 0, 0);
 
     /** So many have to settle behind a checkpoint before nothing of an earlier one is needed. */
-    private static final int SETTLED_BEHIND = 4;
+    private static final int SETTLED_BEHIND = 5;
 
     private final Told told = new Told();
     private final SimDisk disk = told.disks.get(0);
