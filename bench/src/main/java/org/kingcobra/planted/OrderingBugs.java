@@ -20,11 +20,11 @@ final class OrderingBugs {
                         in("VoteBox", "verified.removeIf(earlier -> isRival(earlier, vote, installed));", "")),
                 bug(
                         "unequal-votes-add-up",
-                        "a certificate needs Q votes of a regency, whatever they are for",
+                        "a certificate needs Q votes of a regency, for any mix of values",
                         in("VoteBox", " && vote.digest().equals(any.digest())", "")),
                 bug(
                         "votes-of-all-regencies-add-up",
-                        "a certificate needs Q votes for a value, in whatever regencies",
+                        "a certificate needs Q votes for a value, from any regencies",
                         in("VoteBox", "vote.slot().equals(any.slot()) && ", "")),
                 bug(
                         "accepts-on-old-writes",

@@ -75,7 +75,7 @@ final class ServiceBugs {
                                 "!isReaped(serial)")),
                 bug(
                         "coin-moves-without-its-owner",
-                        "whoever names a coin's newest hop may give it away",
+                        "any client that names a coin's newest hop may give it away",
                         new Edit(
                                 "org.kingcobra.mac.TransferRule",
                                 "if (state.coins.holder(coin) != signer) {",
@@ -148,7 +148,7 @@ final class ServiceBugs {
                                 "case OPENING_VOTES -> enter(open, CaseStage.OPENING_VOTES, turn);")),
                 bug(
                         "readings-of-another-epoch",
-                        "a reading counts whatever the rules under which it was signed",
+                        "a reading counts although it was signed under other rules",
                         new Edit(
                                 "org.kingcobra.fusion.service.Readings",
                                 "if (!submission.getRules().equals(channel.digest().bytes())) {",

@@ -6,7 +6,7 @@ import org.kingcobra.bft.model.Rational;
 
 /**
  * A cumulative-sum test on flagged rounds, in whole bits. A flag multiplies the likelihood ratio by 4, and a clean round
- * halves it. If an honest member's chance of a flag is at most 1/7, whatever happened before, that ratio is a
+ * halves it. If an honest member's chance of a flag is at most 1/7, given any history, that ratio is a
  * supermartingale. Ville's inequality then bounds the false alarms. Source: Page, Biometrika 41, 1954.
  *
  * @param alarmBits the score that raises an alarm, from 4 to 62

@@ -32,7 +32,7 @@ final class MarketFile {
         T read() throws IOException;
     }
 
-    /** The fields of one market, in whatever order they come. */
+    /** The fields of one market, in any order. */
     private static final class Fields {
         String name = "market";
         int goods = -1;

@@ -109,7 +109,7 @@ public final class Archive {
     }
 
     /**
-     * Returns the result of an action only if all its reads succeeded, whatever it caught.
+     * Returns the result of an action only if all its reads succeeded. Catching a failed read does not hide it.
      *
      * @throws ArchiveException otherwise
      */

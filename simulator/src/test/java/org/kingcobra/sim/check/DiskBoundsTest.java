@@ -18,8 +18,8 @@ class DiskBoundsTest {
     private static final ByteString RECORD = ByteString.copyFrom(new byte[100]);
     private static final ResourceUsage NOTHING = new ResourceUsage(0, 0, 0);
 
-    /** So many have to settle behind a checkpoint before nothing of an earlier one is needed. */
-    private static final int SETTLED_BEHIND = 5;
+    /** So many have to settle after a checkpoint before nothing of an earlier one is needed. */
+    private static final int SETTLED_AFTER = 5;
 
     private final Told told = new Told();
     private final SimDisk disk = told.disks.get(0);
@@ -37,7 +37,7 @@ class DiskBoundsTest {
         told.checks.held(told.queue.nowMicros(), 0, NOTHING);
     }
 
-    /** A new segment behind each, as a log begins it; whether it deletes is the caller's business. */
+    /** A new segment after each, as a log begins it; whether it deletes is the caller's business. */
     private void checkpoint() {
         checkpoints++;
         disk.append("snapshot-" + checkpoints, RECORD);
@@ -75,7 +75,7 @@ class DiskBoundsTest {
 
     @Test
     void aLogThatIsNeverDeletedIsFound() {
-        for (int i = 0; i < SETTLED_BEHIND + 3; i++) {
+        for (int i = 0; i < SETTLED_AFTER + 3; i++) {
             checkpoint();
         }
         expectOnly("before the checkpoint at ");
@@ -85,7 +85,7 @@ class DiskBoundsTest {
     void aFileThatIsForgottenIsFound() {
         disk.append("log-left", RECORD);
         pass();
-        for (int i = 0; i < SETTLED_BEHIND + 3; i++) {
+        for (int i = 0; i < SETTLED_AFTER + 3; i++) {
             checkpointAndDelete();
         }
         expectOnly("one of which is from 0 us, before the checkpoint at ");
@@ -93,13 +93,13 @@ class DiskBoundsTest {
 
     @Test
     void aDiskThatIsFullOrFailsOrIsNotSyncedLetsNothingGo() {
-        for (int i = 0; i < SETTLED_BEHIND + 3; i++) {
+        for (int i = 0; i < SETTLED_AFTER + 3; i++) {
             disk.setFull(i % 2 == 0);
             disk.setFailing(i % 2 == 1);
             checkpoint();
         }
         disk.setFailing(false);
-        for (int i = 0; i < SETTLED_BEHIND + 3; i++) {
+        for (int i = 0; i < SETTLED_AFTER + 3; i++) {
             told.checks.stabilised(told.queue.nowMicros(), 0, ++checkpoints * Told.SETTINGS.checkpointInterval());
             look();
         }
@@ -114,7 +114,7 @@ class DiskBoundsTest {
             checkpointAndDelete();
         }
         crashAndStart();
-        for (int i = 0; i < SETTLED_BEHIND; i++) {
+        for (int i = 0; i < SETTLED_AFTER; i++) {
             checkpointAndDelete();
         }
         expectNothing();
@@ -130,7 +130,7 @@ class DiskBoundsTest {
         pass();
         crashAndStart();
         checkpoints = 4; // by a state of others who are behind
-        for (int i = 0; i < SETTLED_BEHIND + 3; i++) {
+        for (int i = 0; i < SETTLED_AFTER + 3; i++) {
             checkpointAndDelete();
         }
         expectNothing();
