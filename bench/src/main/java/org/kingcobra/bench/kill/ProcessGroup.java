@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Splitter;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ import org.kingcobra.bft.model.Identity;
 public final class ProcessGroup implements AutoCloseable {
     public static final int REPLICAS = 4;
 
-    /** The system property with options for the replicas' JVMs, separated by spaces. */
+    /** The system property with options for the replicas' JVMs, separated by spaces. They inherit {@code -XX:} ones. */
     public static final String JAVA_OPTIONS = "kingcobra.replica.java";
 
     private static final Duration LEVEL_TIMEOUT = Duration.ofMinutes(2);
@@ -102,6 +103,9 @@ public final class ProcessGroup implements AutoCloseable {
     public void start(int id) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-XX:"))
+                .forEach(command::add);
         command.addAll(List.of(
                 "-Xmx2g", "-Djava.io.tmpdir=" + folder.path())); // A killed JVM leaves its native libraries there.
         command.addAll(Splitter.on(' ').omitEmptyStrings().splitToList(System.getProperty(JAVA_OPTIONS, "")));
