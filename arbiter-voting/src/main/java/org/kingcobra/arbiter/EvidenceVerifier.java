@@ -1,6 +1,7 @@
 package org.kingcobra.arbiter;
 
 import com.google.protobuf.ByteString;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -19,6 +20,11 @@ public interface EvidenceVerifier {
     /** How many signatures one check verifies at the most: what it costs is charged to who brings the evidence. */
     default int signaturesMax() {
         return 2;
+    }
+
+    /** The verifier for a group with these configurations. Only evidence that replicas have signed depends on them. */
+    default EvidenceVerifier knowing(ConfigurationChain configurations) {
+        return this;
     }
 
     /** Unique among the verifiers of a service; at most {@link Exhibit#KIND_BYTES_MAX} bytes. */

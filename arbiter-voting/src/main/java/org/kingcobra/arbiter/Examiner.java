@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.arbiter.EvidenceVerifier.Conclusion;
 import org.kingcobra.arbiter.wire.AttachedEvidence;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.WorkMeter;
@@ -45,12 +46,14 @@ final class Examiner {
     }
 
     /** Evidence that comes with the signature of a participant, who answers for it. */
-    Examined fromParticipant(ClientId accused, ClientId submitter, Accusation.Item item) {
+    Examined fromParticipant(ClientId accused, ClientId submitter, Accusation.Item item, Context context) {
         EvidenceVerifier verifier = verifiers.get(item.kind());
         if (verifier == null || verifier.provesOnlyFromService()) {
             return stated(Optional.of(submitter), item);
         }
-        return examined(item, Optional.of(submitter), verify(verifier, accused, item.content()));
+        EvidenceVerifier current =
+                context.configurations().map(verifier::knowing).orElse(verifier);
+        return examined(item, Optional.of(submitter), verify(current, accused, item.content()));
     }
 
     /**

@@ -56,7 +56,7 @@ final class Intake {
         }
         boolean defends = turn.client().equals(accused);
         Accusation.Item brought = defends ? Accusation.Item.statement(item.content()) : item;
-        Examined examined = arbiters.examiner().fromParticipant(accused, turn.client(), brought);
+        Examined examined = arbiters.examiner().fromParticipant(accused, turn.client(), brought, turn.context());
         if (examined.isProof()) {
             return convict(accused, file.charge().subject(), examined, Optional.of(turn.client()), turn);
         }
@@ -81,7 +81,8 @@ final class Intake {
         check(complainant.equals(turn.client()), "a report of %s in a command of %s", complainant, turn.client());
         List<Examined> examined = accusation.evidence().stream()
                 .map(item -> arbiters.examiner().read(item.content()))
-                .map(item -> arbiters.examiner().fromParticipant(accusation.accused(), complainant, item))
+                .map(item ->
+                        arbiters.examiner().fromParticipant(accusation.accused(), complainant, item, turn.context()))
                 .toList();
         Optional<Examined> proof = examined.stream().filter(Examined::isProof).findFirst();
         if (proof.isPresent()) {

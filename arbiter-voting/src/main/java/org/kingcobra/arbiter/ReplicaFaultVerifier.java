@@ -9,6 +9,8 @@ import java.util.TreeSet;
 import org.kingcobra.arbiter.EvidenceVerifier.Conclusion;
 import org.kingcobra.arbiter.wire.ContradictedReply;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -22,12 +24,26 @@ import org.kingcobra.bft.verify.OfflineVerifier.AttestedBatch;
 public final class ReplicaFaultVerifier implements EvidenceVerifier {
     public static final String KIND = "contradicted reply";
 
-    private final Genesis genesis;
+    private final ConfigurationChain chain;
+    private final Ed25519 scheme;
     private final OfflineVerifier offline;
 
+    /** For a group that was never reconfigured. The arbiters give it the later keys by {@link #knowing}. */
     public ReplicaFaultVerifier(Genesis genesis, Ed25519 scheme) {
-        this.genesis = genesis;
-        this.offline = new OfflineVerifier(genesis, scheme);
+        this(ConfigurationChain.of(genesis), scheme);
+    }
+
+    private ReplicaFaultVerifier(ConfigurationChain chain, Ed25519 scheme) {
+        this.chain = chain;
+        this.scheme = scheme;
+        this.offline = new OfflineVerifier(chain, scheme);
+    }
+
+    @Override
+    public ReplicaFaultVerifier knowing(ConfigurationChain configurations) {
+        return configurations.groupId().equals(chain.groupId())
+                ? new ReplicaFaultVerifier(configurations, scheme)
+                : this;
     }
 
     /** Evidence for attaching to a problem report: the accused replica's signed reply, and those of f+1 others. */
@@ -41,7 +57,7 @@ public final class ReplicaFaultVerifier implements EvidenceVerifier {
 
     @Override
     public int signaturesMax() {
-        return genesis.size().n() + 1;
+        return chain.newest().size().n() + 1;
     }
 
     @Override
@@ -60,12 +76,14 @@ public final class ReplicaFaultVerifier implements EvidenceVerifier {
 
     /** What the accused signed is genuine evidence, also where it proves nothing to somebody who was not there. */
     private Conclusion verify(ClientId accused, ContradictedReply evidence) {
+        Configuration keys = chain.lastWith(accused).orElse(chain.newest());
+        int seat = keys.seatOf(accused);
         ByteString reply = evidence.getAccused();
-        if (evidence.getOthersCount() == 0 && isNonsense(accused, reply)) {
-            return Conclusion.fault(Subject.of("replica", genesis.replicas().indexOf(accused) + " signed nonsense"));
+        if (evidence.getOthersCount() == 0
+                && offline.under(keys).signerOfNonsense(reply).equals(Optional.of(seat))) {
+            return Conclusion.fault(Subject.of("replica", seat + " signed nonsense"));
         }
-        Optional<AttestedBatch> answer = offline.reply(reply)
-                .filter(signed -> genesis.replicas().get(signed.replica()).equals(accused));
+        Optional<AttestedBatch> answer = offline.under(keys).reply(reply).filter(signed -> signed.replica() == seat);
         if (answer.isEmpty()) {
             return Conclusion.NOTHING;
         }
@@ -75,31 +93,24 @@ public final class ReplicaFaultVerifier implements EvidenceVerifier {
                 : Conclusion.UNPROVEN;
     }
 
-    private boolean isNonsense(ClientId accused, ByteString reply) {
-        return offline.signerOfNonsense(reply)
-                .filter(seat -> genesis.replicas().get(seat).equals(accused))
-                .isPresent();
-    }
-
-    /** Whether f+1 others agree on another root for the same batch. */
+    /** Whether f+1 present voters agree on another root for the same batch. Retired keys may have leaked. */
     private boolean isContradicted(AttestedBatch answer, List<ByteString> others) {
-        if (genesis.authority().isPresent()) {
-            return false; // Keys of the genesis may have retired and leaked, and f may have grown.
-        }
-        if (others.size() > genesis.size().n()) {
+        Configuration now = chain.newest();
+        if (others.size() > now.size().n()) {
             return false; // each is a signature to verify, and no group has so many others
         }
         Set<Integer> contradicting = new TreeSet<>();
         Set<Digest> truths = new TreeSet<>();
         for (ByteString signed : others) {
-            Optional<AttestedBatch> other = offline.reply(signed).filter(batch -> !batch.isRecalled());
-            if (other.isEmpty() || !contradict(answer, other.get())) {
-                return false;
-            }
-            contradicting.add(other.get().replica());
-            truths.add(other.get().root());
+            Optional<AttestedBatch> other = offline.under(now)
+                    .reply(signed)
+                    .filter(batch -> !batch.isRecalled() && now.votes(batch.replica()) && contradict(answer, batch));
+            other.ifPresent(batch -> {
+                contradicting.add(batch.replica());
+                truths.add(batch.root());
+            });
         }
-        return truths.size() == 1 && contradicting.size() >= genesis.size().oneCorrect();
+        return truths.size() == 1 && contradicting.size() >= now.size().oneCorrect();
     }
 
     /**

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,18 +18,21 @@ import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 class ReplicaFaultVerifierTest {
-    private static final List<Identity> REPLICAS = IntStream.range(0, 4)
+    private static final List<Identity> REPLICAS = IntStream.range(0, 5)
             .mapToObj(number -> ServiceHarness.identity("replica " + number))
             .toList();
-    private static final Genesis GENESIS =
-            new Genesis(Digest.ZERO.bytes(), REPLICAS.stream().map(Identity::id).toList());
+    private static final Genesis GENESIS = new Genesis(
+            Digest.ZERO.bytes(), REPLICAS.stream().limit(4).map(Identity::id).toList());
 
-    private Genesis genesis = GENESIS;
     private ReplicaFaultVerifier verifier = new ReplicaFaultVerifier(GENESIS, Ed25519.fastest());
 
     @Test
@@ -48,13 +50,24 @@ class ReplicaFaultVerifierTest {
     }
 
     @Test
-    void keysThatMayHaveRetiredConvictNobody() {
-        genesis = new Genesis(
-                GENESIS.nonce(),
-                GENESIS.replicas(),
-                Optional.of(ServiceHarness.identity("authority").id()));
-        verifier = new ReplicaFaultVerifier(genesis, Ed25519.fastest());
+    void onlyPresentVotersContradictButEveryKeyAnswersForWhatItSigned() {
+        ConfigurationChain first = ConfigurationChain.of(GENESIS);
+        Configuration learning =
+                first.newest().with(4, new SeatHolder(REPLICAS.get(4).id(), "", false));
+        Configuration voting = learning.with(4, new SeatHolder(REPLICAS.get(4).id(), "", true));
+        ConfigurationChain second = first.trusting(List.of(ChainLink.unsigned(learning)));
+        verifier = verifier.knowing(second);
+        notProven(3, answer(3, 7, "truth"), answer(4, 7, "false"), answer(1, 7, "false"));
+
+        verifier = verifier.knowing(
+                second.trusting(List.of(ChainLink.unsigned(voting), ChainLink.unsigned(voting.without(0)))));
         notProven(3, answer(3, 7, "truth"), answer(0, 7, "false"), answer(1, 7, "false"));
+        for (int retiredOrNew : List.of(0, 4)) {
+            assertEquals(
+                    Finding.PROVES_A_FAULT,
+                    verify(retiredOrNew, answer(retiredOrNew, 7, "lie"), answer(1, 7, "truth"), answer(2, 7, "truth"))
+                            .finding());
+        }
     }
 
     @Test
@@ -148,7 +161,7 @@ class ReplicaFaultVerifierTest {
     }
 
     private SignedReply answer(int replica, long sequence, List<ByteString> batch, int leaf) {
-        return answer(genesis, replica, sequence, batch, leaf);
+        return answer(GENESIS, replica, sequence, batch, leaf);
     }
 
     /** What the only replica of the harness signs. */

@@ -1,6 +1,8 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 
 /** What a service may do beside changing its own state while it executes a command. */
@@ -24,6 +26,11 @@ public interface Context {
      */
     default Reply forward(int service, ByteString payload) {
         return Reply.refused(HostStatus.UNKNOWN_SERVICE);
+    }
+
+    /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */
+    default Optional<ConfigurationChain> configurations() {
+        return Optional.empty();
     }
 
     /** Notifies services mounted above, in mount order, before the command ends. */

@@ -8,7 +8,6 @@ import java.util.Optional;
  * A replica signed something that no correct one signs: it is faulty (not that it means harm: a service that is not
  * deterministic does this to an honest replica).
  *
- * @param replica the seat. It may have a new key by now: {@code OfflineVerifier} says which key has signed
  * @param replica the signer's seat. After a reconfiguration it may have another holder: {@code OfflineVerifier} names the key
  * @param operation what was asked, if the answer is to a question
  * @param evidence an encoded {@code SignedReply}, or {@code Evidence} of other replicas about its votes; anybody can check either

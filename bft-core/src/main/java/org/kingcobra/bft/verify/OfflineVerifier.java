@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -42,6 +43,7 @@ public final class OfflineVerifier {
 
     private final ConfigurationChain chain;
     private final SignatureCheck signatures;
+    private final Optional<Configuration> only;
 
     public OfflineVerifier(Genesis genesis) {
         this(genesis, Ed25519.fastest());
@@ -53,8 +55,18 @@ public final class OfflineVerifier {
 
     /** For a reconfigured group. It accepts each key that a seat has ever had: {@link #signer} says which. */
     public OfflineVerifier(ConfigurationChain chain, SignatureCheck signatures) {
+        this(chain, signatures, Optional.empty());
+    }
+
+    private OfflineVerifier(ConfigurationChain chain, SignatureCheck signatures, Optional<Configuration> only) {
         this.chain = chain;
         this.signatures = signatures;
+        this.only = only;
+    }
+
+    /** A verifier that accepts replies of this configuration's keys only. Each check then costs one signature. */
+    public OfflineVerifier under(Configuration keys) {
+        return new OfflineVerifier(chain, signatures, Optional.of(keys));
     }
 
     /** The id of the group that executes a command. A replica executes only envelopes that name its group. */
@@ -136,7 +148,8 @@ public final class OfflineVerifier {
             throws InvalidProtocolBufferException {
         int seat = Attestation.parseFrom(reply.getAttestation()).getReplica();
         Set<ClientId> tried = new TreeSet<>();
-        return chain.newestFirst()
+        return only.map(Stream::of)
+                .orElseGet(chain::newestFirst)
                 .filter(keys -> keys.key(seat).filter(tried::add).isPresent())
                 .flatMap(keys -> check.apply(keys).stream())
                 .findFirst();

@@ -132,8 +132,7 @@ final class BatchExecution {
     }
 
     private Transition runGuarded(Ordered command, int tag) {
-        CommandContext context =
-                new CommandContext(parts.services(), parts.journal().work(), command);
+        CommandContext context = new CommandContext(parts, command);
         if (tag == HostCommands.TAG) {
             return guarded(HostState.NAME, context, () -> runHostCommand(command));
         }
@@ -196,8 +195,7 @@ final class BatchExecution {
     }
 
     private Transition tellTime(Ordered command, int position) {
-        CommandContext context =
-                new CommandContext(parts.services(), parts.journal().work(), command);
+        CommandContext context = new CommandContext(parts, command);
         return guarded(parts.services().name(position), context, () -> {
             Reply reply = context.tellTime(position);
             if (!reply.effective()) {

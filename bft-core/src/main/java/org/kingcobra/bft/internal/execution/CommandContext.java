@@ -6,12 +6,14 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
@@ -41,15 +43,17 @@ final class CommandContext {
 
     private final MountedServices services;
     private final WorkMeter work;
+    private final Configurations configurations;
     private final Ordered command;
     private final List<Emitted> emitted = new ArrayList<>();
     private final List<Publication> publications = new ArrayList<>();
     private long publishedBytes;
     private boolean isUndoable = true;
 
-    CommandContext(MountedServices services, WorkMeter work, Ordered command) {
-        this.services = services;
-        this.work = work;
+    CommandContext(ReplicaHost.Parts parts, Ordered command) {
+        this.services = parts.services();
+        this.work = parts.journal().work();
+        this.configurations = parts.state().configurations;
         this.command = command;
     }
 
@@ -133,6 +137,11 @@ final class CommandContext {
             return services.stakesBelow(position)
                     .map(registry -> registry.stake(client))
                     .orElse(0L);
+        }
+
+        @Override
+        public Optional<ConfigurationChain> configurations() {
+            return Optional.of(configurations.chain());
         }
 
         @Override
