@@ -14,6 +14,8 @@
 
     <properties>
         <module.name>org.kingcobra.bft</module.name>
+        <!-- no other module is built beside this one -->
+        <forkCount>2</forkCount>
     </properties>
 
     <dependencies>
