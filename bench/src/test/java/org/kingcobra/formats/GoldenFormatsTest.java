@@ -27,6 +27,7 @@ import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
@@ -135,6 +136,7 @@ class GoldenFormatsTest {
                 FormatSamples.GENESIS.authority());
         new GroupConfig(
                         genesis,
+                        ConfigurationChain.of(genesis),
                         rules,
                         ImmutableSortedMap.of(0, new Address("host", 1)),
                         ImmutableSortedMap.of("client", FormatSamples.CLIENT.id()),

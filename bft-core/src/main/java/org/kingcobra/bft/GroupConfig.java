@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.crypto.KeyFiles;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.model.Identity;
  * A group on several machines, as its {@code group.yaml} describes it (docs/network.md). It holds no secret.
  *
  * @param genesis the keys of the first replicas. It never changes, and its nonce commits to the rules
+ * @param chain the configurations known when the file was written. A new process does not trust the keys they retired
  * @param rules the limits that must be equal at all replicas
  * @param addresses where the replicas are reached, by seat
  * @param clients public keys by name, for tools. The list grants no access
@@ -33,6 +35,7 @@ import org.kingcobra.bft.model.Identity;
  */
 public record GroupConfig(
         Genesis genesis,
+        ConfigurationChain chain,
         Rules rules,
         SortedMap<Integer, Address> addresses,
         SortedMap<String, ClientId> clients,
@@ -90,6 +93,7 @@ public record GroupConfig(
         checkArgument(
                 rules.commitIn(genesis.nonce()).equals(genesis.nonce()),
                 "expected the rules with which the group was made: they cannot be changed");
+        checkArgument(chain.groupId().equals(genesis.groupId()), "expected the chain of this group");
         checkArgument(!addresses.isEmpty(), "expected the address of at least one replica");
         addresses = ImmutableSortedMap.copyOf(addresses);
         checkArgument(
@@ -170,18 +174,22 @@ public record GroupConfig(
     }
 
     public GroupConfig withAddresses(Map<Integer, Address> bySeat) {
-        return new GroupConfig(genesis, rules, new TreeMap<>(bySeat), clients, services, keyFolder);
+        return new GroupConfig(genesis, chain, rules, new TreeMap<>(bySeat), clients, services, keyFolder);
+    }
+
+    public GroupConfig withChain(ConfigurationChain known) {
+        return new GroupConfig(genesis, known, rules, addresses, clients, services, keyFolder);
     }
 
     public GroupConfig withClients(Map<String, ClientId> byName) {
-        return new GroupConfig(genesis, rules, addresses, new TreeMap<>(byName), services, keyFolder);
+        return new GroupConfig(genesis, chain, rules, addresses, new TreeMap<>(byName), services, keyFolder);
     }
 
     public GroupConfig withServices(Map<String, String> settings) {
-        return new GroupConfig(genesis, rules, addresses, clients, new TreeMap<>(settings), keyFolder);
+        return new GroupConfig(genesis, chain, rules, addresses, clients, new TreeMap<>(settings), keyFolder);
     }
 
     public GroupConfig withKeyFolder(Path folder) {
-        return new GroupConfig(genesis, rules, addresses, clients, services, folder);
+        return new GroupConfig(genesis, chain, rules, addresses, clients, services, folder);
     }
 }

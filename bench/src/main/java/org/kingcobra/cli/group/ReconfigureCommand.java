@@ -89,7 +89,7 @@ final class ReconfigureCommand implements Callable<Integer> {
             throws UsageException {
         ClientId holder = publicKey(key);
         String at = free(id, address);
-        return run(authority -> record(authority.add(id, holder, at)));
+        return run(authority -> record(authority, authority.add(id, holder, at)));
     }
 
     @Command(name = "replace", description = "Gives a seat to a new voting key, on the same host or on another.")
@@ -100,14 +100,14 @@ final class ReconfigureCommand implements Callable<Integer> {
             throws UsageException {
         ClientId holder = publicKey(key);
         String at = address == null ? "" : free(id, address);
-        return run(authority -> record(authority.replace(id, holder, at)));
+        return run(authority -> record(authority, authority.replace(id, holder, at)));
     }
 
     @Command(name = "move", description = "Announces a replica's new address.")
     int move(@Parameters(paramLabel = "ID") int id, @Parameters(paramLabel = "HOST:PORT") String address)
             throws UsageException {
         String at = free(id, address);
-        return run(authority -> record(authority.move(id, at)));
+        return run(authority -> record(authority, authority.move(id, at)));
     }
 
     @Command(name = "remove", description = "Removes a seat. Its process ends by itself when it is no longer needed.")
@@ -116,7 +116,12 @@ final class ReconfigureCommand implements Callable<Integer> {
             @Option(names = "--lower-f", description = "even if the group then tolerates fewer faults")
                     boolean mayLowerF)
             throws UsageException {
-        return run(authority -> record(authority.remove(id, mayLowerF)));
+        return run(authority -> record(authority, authority.remove(id, mayLowerF)));
+    }
+
+    @Command(name = "withdraw", description = "Withdraws a replacement that waits, because too few other replicas run.")
+    int withdraw() throws UsageException {
+        return perform(GroupAuthority::withdraw);
     }
 
     @Command(name = "await", description = "Waits until a seat's holder has caught up and votes.")
@@ -126,20 +131,19 @@ final class ReconfigureCommand implements Callable<Integer> {
 
     @Command(name = "clients", description = "Serves every key (open), or only the permitted ones (listed).")
     int clients(@Parameters(paramLabel = "open|listed") Served served) throws UsageException {
-        return changeClients(
-                authority -> authority.serve(served == Served.OPEN ? ClientPolicy.OPEN : ClientPolicy.LISTED));
+        return perform(authority -> authority.serve(served == Served.OPEN ? ClientPolicy.OPEN : ClientPolicy.LISTED));
     }
 
     @Command(name = "permit", description = "Puts a client on the list.")
     int permit(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
-        return changeClients(authority -> authority.permit(client));
+        return perform(authority -> authority.permit(client));
     }
 
     @Command(name = "revoke", description = "Takes a client off the list.")
     int revoke(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
-        return changeClients(authority -> authority.revoke(client));
+        return perform(authority -> authority.revoke(client));
     }
 
     private ClientId publicKey(String key) throws UsageException {
@@ -158,7 +162,7 @@ final class ReconfigureCommand implements Callable<Integer> {
         return address;
     }
 
-    private int changeClients(Consumer<GroupAuthority> action) throws UsageException {
+    private int perform(Consumer<GroupAuthority> action) throws UsageException {
         return run(authority -> {
             action.accept(authority);
             return "done";
@@ -183,8 +187,8 @@ final class ReconfigureCommand implements Callable<Integer> {
         }
     }
 
-    /** Running processes learn of a change from the group. New ones need the file to find the group. */
-    private Configuration record(Configuration changed) {
+    /** Running processes learn of a change from the group. New ones find it by the file, and trust the keys there. */
+    private Configuration record(GroupAuthority authority, Configuration changed) {
         try {
             GroupConfig config = GroupConfig.load(group.file());
             Map<Integer, Address> addresses = new TreeMap<>(config.addresses());
@@ -194,11 +198,11 @@ final class ReconfigureCommand implements Callable<Integer> {
                     addresses.put(seat, Address.parse(holder.address()));
                 }
             });
-            if (!addresses.equals(config.addresses())) {
-                config.withAddresses(addresses).save(group.file());
-            }
+            config.withAddresses(addresses)
+                    .withChain(authority.chain(config.chain()))
+                    .save(group.file());
         } catch (GroupStartException | IllegalArgumentException e) {
-            warn("the change is in force, but the file keeps its old addresses: " + e.getMessage());
+            warn("the change is in force, but the file keeps its old addresses and keys: " + e.getMessage());
         }
         return changed;
     }

@@ -57,7 +57,14 @@ public final class GroupAuthority {
      * @param address empty keeps the seat's address
      */
     public Configuration replace(int seat, ClientId key, String address) {
-        return change(AuthorityCommands.replace(seat, usable(key), address));
+        Configuration changed = change(AuthorityCommands.replace(seat, usable(key), address));
+        checkState(changed.seatOf(key) == seat, "the replacement of seat %s was withdrawn or undone", seat);
+        return changed;
+    }
+
+    /** Withdraws a replacement to which too few voters have consented, so that another change can be made. */
+    public void withdraw() {
+        execute(AuthorityCommands.withdraw()).orThrow();
     }
 
     /** Announces a seat's new {@code host:port}. */
@@ -110,8 +117,13 @@ public final class GroupAuthority {
 
     /** Fetches and verifies all configurations, as an offline verifier needs them. Any client may ask. */
     public ConfigurationChain chain(Genesis genesis) {
-        checkArgument(genesis.groupId().equals(client.groupId()), "expected the genesis of the client's group");
-        ConfigurationChain chain = ConfigurationChain.of(genesis);
+        return chain(ConfigurationChain.of(genesis));
+    }
+
+    /** As {@link #chain(Genesis)}, from configurations that are trusted already. */
+    public ConfigurationChain chain(ConfigurationChain trusted) {
+        checkArgument(trusted.groupId().equals(client.groupId()), "expected the genesis of the client's group");
+        ConfigurationChain chain = trusted;
         long known = -1;
         while (known < chain.newest().number()) {
             known = chain.newest().number();
@@ -130,7 +142,7 @@ public final class GroupAuthority {
         Reply reply = poll(
                 () -> execute(command),
                 answer -> !answer.is(HostStatus.RECONFIGURATION_UNDER_WAY),
-                "the earlier change to end");
+                "the earlier change to end: a replacement that waits can be withdrawn");
         long number = decode(Codec.LONG, reply);
         return poll(this::configuration, now -> now.number() >= number, "configuration " + number + " to begin");
     }

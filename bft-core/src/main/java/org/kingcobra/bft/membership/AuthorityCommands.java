@@ -57,6 +57,10 @@ public final class AuthorityCommands {
         return encode(of(ReconfigureProto.Kind.REMOVE, seat).setMayLowerF(mayLowerF));
     }
 
+    public static ByteString withdraw() {
+        return encode(of(ReconfigureProto.Kind.WITHDRAW, 0));
+    }
+
     public static ByteString serve(ClientPolicy policy) {
         return HostCommand.newBuilder().setClientPolicy(policy.encode()).build().toByteString();
     }

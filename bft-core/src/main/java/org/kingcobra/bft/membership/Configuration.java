@@ -46,6 +46,9 @@ public final class Configuration {
     private final ImmutableList<Integer> voters;
     private final GroupSize size;
 
+    /** The seats again, because every vote looks one up. */
+    private final @Nullable SeatHolder[] bySeat;
+
     /**
      * Checks and copies the seats.
      *
@@ -68,6 +71,8 @@ public final class Configuration {
         this.voters = ImmutableList.copyOf(
                 Maps.filterValues(this.seats, SeatHolder::votes).keySet());
         this.size = new GroupSize(voters.size());
+        this.bySeat = new SeatHolder[this.seats.lastKey() + 1];
+        this.seats.forEach((seat, holder) -> bySeat[seat] = holder);
     }
 
     /** Configuration 0: these keys vote in seats 0 to n-1. */
@@ -104,7 +109,11 @@ public final class Configuration {
     }
 
     public Optional<SeatHolder> holder(int seat) {
-        return Optional.ofNullable(seats.get(seat));
+        return Optional.ofNullable(find(seat));
+    }
+
+    private @Nullable SeatHolder find(int seat) {
+        return seat >= 0 && seat < bySeat.length ? bySeat[seat] : null;
     }
 
     public Optional<ClientId> key(int seat) {
@@ -112,7 +121,7 @@ public final class Configuration {
     }
 
     public boolean votes(int seat) {
-        SeatHolder holder = seats.get(seat);
+        SeatHolder holder = find(seat);
         return holder != null && holder.votes();
     }
 

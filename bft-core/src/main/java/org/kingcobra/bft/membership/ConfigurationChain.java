@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.wire.ChainLinkProto;
 import org.kingcobra.bft.internal.wire.ChainLinksProto;
@@ -171,6 +172,16 @@ public final class ConfigurationChain {
             checkArgument(link.configuration().number() == number, "expected configuration %s next", number);
         }
         return next.isEmpty() ? this : new ConfigurationChain(group, Iterables.concat(links, next));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ConfigurationChain that && group.equals(that.group) && links.equals(that.links);
+    }
+
+    @Override
+    public int hashCode() {
+        return group.hashCode() * 31 + links.size();
     }
 
     private boolean follows(Configuration last, ChainLink link, SignatureCheck signatures) {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.kingcobra.bft.membership.Configuration.SeatHolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -33,7 +35,7 @@ final class Configurations {
     private final HostRules rules;
     private final ReplicatedCell<Memberships> memberships;
 
-    /** By number, from 1. The last may be a proposal, which no membership names yet. */
+    /** By number, from 1. The last may be a proposal, which no membership names yet, and which may hold consents. */
     private final ReplicatedMap<Long, ChainLink> links;
 
     /** A cache of the complete links. */
@@ -78,14 +80,38 @@ final class Configurations {
         return links.view().lastEntry().getValue();
     }
 
-    /** A replaced key does not endorse. So the others have shown that they are a quorum before it is cut off. */
+    /**
+     * A replacement cuts a voter off, so Q others first consent to it. That shows that they are a quorum. Nobody signs
+     * before, so the authority may still withdraw it.
+     */
+    boolean lacksConsent() {
+        Configuration now = chain.newest();
+        return isProposed()
+                && now.voters().stream().anyMatch(this::isReplaced)
+                && proposal().signatures().size() < now.size().quorum();
+    }
+
+    private boolean isReplaced(int seat) {
+        Optional<ClientId> next = proposal().configuration().key(seat);
+        return next.isPresent() && !next.equals(chain.newest().key(seat));
+    }
+
+    /** A consent is the bare statement, which is shorter than a signature. */
+    private static ChainLink withoutConsents(ChainLink link) {
+        return new ChainLink(
+                link.configuration(), Maps.filterValues(link.signatures(), given -> given.size() != Digest.BYTES));
+    }
+
+    /** The proposal, if it lacks the consent or the signature of this voter. */
     Optional<Configuration> toEndorse(ClientId voter) {
         int seat = isProposed() ? chain.newest().seatOf(voter) : -1;
-        return chain.newest().votes(seat)
-                        && !proposal().signatures().containsKey(seat)
-                        && proposal().configuration().key(seat).orElse(voter).equals(voter)
-                ? Optional.of(proposal().configuration())
-                : Optional.empty();
+        if (!chain.newest().votes(seat)) {
+            return Optional.empty();
+        }
+        boolean isDone = lacksConsent()
+                ? isReplaced(seat) || proposal().signatures().containsKey(seat)
+                : withoutConsents(proposal()).signatures().containsKey(seat);
+        return isDone ? Optional.empty() : Optional.of(proposal().configuration());
     }
 
     ByteString seating(long sequence) {
@@ -100,6 +126,8 @@ final class Configurations {
     Reply propose(ClientId sender, ReconfigureProto change) {
         if (!genesis.authority().equals(Optional.of(sender))) {
             return Reply.refused(HostStatus.NOT_THE_AUTHORITY);
+        } else if (change.getKind() == ReconfigureProto.Kind.WITHDRAW) {
+            return withdraw();
         } else if (isProposed()) {
             return Reply.refused(HostStatus.RECONFIGURATION_UNDER_WAY);
         }
@@ -112,6 +140,14 @@ final class Configurations {
         }
         links.put(next.number(), ChainLink.unsigned(next));
         return Reply.done(Codec.LONG.encode(next.number()));
+    }
+
+    private Reply withdraw() {
+        if (!lacksConsent()) {
+            return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "no replacement waits for consent");
+        }
+        links.remove(proposal().configuration().number());
+        return Reply.DONE;
     }
 
     private Configuration changed(Configuration now, ReconfigureProto change) {
@@ -174,24 +210,28 @@ final class Configurations {
         }
     }
 
-    /** On a voter's valid endorsement: keep it. On the Q-th, at s: the configuration begins at s+W. */
+    /** On a voter's consent or valid signature: keep it. On the Q-th signature, at s: the configuration begins at s+W. */
     Reply endorse(Ordered command, ByteString signature, SignatureCheck signatures) {
         Configuration now = at(command.sequence());
         if (now.number() != chain.newest().number()
                 || toEndorse(command.client())
-                        .filter(next -> signatures.verify(command.client(), chain.statement(next), signature))
+                        .map(chain::statement)
+                        .filter(statement -> lacksConsent()
+                                ? signature.equals(statement.bytes())
+                                : signatures.verify(command.client(), statement, signature))
                         .isEmpty()) {
             return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "no proposal lacks this endorsement");
         }
         ChainLink link = proposal().endorsedBy(now.seatOf(command.client()), signature);
-        boolean isComplete = link.signatures().size() == now.size().quorum();
+        ChainLink signed = withoutConsents(link);
+        boolean isComplete = signed.signatures().size() == now.size().quorum();
         if (isComplete && command.sequence() < memberships.get().last().firstSequence()) {
             return Reply.refused(HostStatus.CHANGE_PENDING);
         }
-        links.put(link.configuration().number(), link);
+        links.put(link.configuration().number(), isComplete ? signed : link);
         if (isComplete) { // A replica's command is not metered, so nothing takes it back after this point.
             memberships.set(memberships.get().reconfigured(now, link.configuration(), command.sequence(), rules));
-            chain = chain.trusting(List.of(link));
+            chain = chain.trusting(List.of(signed));
         }
         return Reply.DONE;
     }

@@ -71,7 +71,7 @@ public final class HostCommands {
                 .toByteString();
     }
 
-    /** What a voter submits to endorse the proposed configuration (rule 17). */
+    /** What a voter submits to endorse the proposed configuration (rule 17). A consent has the bare statement. */
     public static ByteString endorse(ByteString signature) {
         return HostCommand.newBuilder().setEndorse(signature).build().toByteString();
     }

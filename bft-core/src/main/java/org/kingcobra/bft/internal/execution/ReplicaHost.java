@@ -111,6 +111,11 @@ public final class ReplicaHost {
         return parts.state.configurations.toEndorse(voter);
     }
 
+    /** Whether the proposal may still be withdrawn. Voters then consent to it, and must not sign it. */
+    public boolean proposalLacksConsent() {
+        return parts.state.configurations.lacksConsent();
+    }
+
     /** The last membership that was ordered, whether or not it has begun. */
     public MembershipChange newestMembership() {
         return parts.state.memberships.get().last();

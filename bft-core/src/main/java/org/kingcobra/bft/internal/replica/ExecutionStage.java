@@ -84,6 +84,7 @@ final class ExecutionStage {
     }
 
     void start() {
+        reconfiguring.read(host);
         reconfiguring.follow();
         perform(transfer.use(host.archive(), clock.nowMicros()));
         if (!order.takesPart()) {
@@ -166,7 +167,7 @@ final class ExecutionStage {
         Execution execution = around.execute(batch, () -> apply(batch, isCheckpoint));
         around.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);
-        order.learn(host.configurations());
+        reconfiguring.read(host);
         boolean hasOrdered = Rosters.newestId(host) > before;
         Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
         events.add(new Event.Executed(sequence, ordered, execution.waitingOn()));
@@ -226,7 +227,7 @@ final class ExecutionStage {
                 return;
             }
             host = CheckpointStates.restored(state, parts.newHost().get(), host);
-            order.learn(host.configurations());
+            reconfiguring.read(host);
             checkpoints.restored(state);
             barrier.takeOver(CheckpointStates.snapshot(state));
             around.restored(host);

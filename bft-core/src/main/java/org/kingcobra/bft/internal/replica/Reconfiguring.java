@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /** A replica's part in changes of the configuration: it learns the chain, knows its peers, endorses, and retires. */
@@ -34,6 +35,9 @@ final class Reconfiguring {
     private long followedStable;
     private long announced = -1;
     private long endorsed;
+    private boolean hasConsented;
+    private Optional<Configuration> proposal = Optional.empty();
+    private boolean lacksConsent;
     private long endorseAgainMicros = Long.MAX_VALUE;
     private boolean isRetired;
 
@@ -131,21 +135,30 @@ final class Reconfiguring {
                 && (isReplaced || isEstablished(newest.number()) || newest.number() > last.number() + 1);
     }
 
+    /** The state has changed: takes its chain and its proposal. */
+    void read(ReplicaHost host) {
+        order.learn(host.configurations());
+        proposal = host.toEndorse(identity.id());
+        lacksConsent = host.proposalLacksConsent();
+    }
+
     /**
      * On a proposal that lacks this voter's endorsement, if a checkpoint of the current configuration is stable: submit
      * the endorsement, and again in each status period. So at most two configurations are needed at a time.
      */
     void endorse(ReplicaHost host, long nowMicros) {
-        Optional<Configuration> next = host.toEndorse(identity.id())
-                .filter(proposed -> isEstablished(proposed.number() - 1) && order.takesPart() && !order.isDiverged());
+        Optional<Configuration> next = proposal.filter(
+                proposed -> isEstablished(proposed.number() - 1) && order.takesPart() && !order.isDiverged());
         if (next.isEmpty()) {
             endorsed = 0;
             endorseAgainMicros = Long.MAX_VALUE;
-        } else if (endorsed != next.get().number() || nowMicros >= endorseAgainMicros) {
+        } else if (endorsed != next.get().number() || hasConsented != lacksConsent || nowMicros >= endorseAgainMicros) {
             endorsed = next.get().number();
             endorseAgainMicros = nowMicros + parts.order().statusMicros();
+            hasConsented = lacksConsent;
+            Digest statement = chain().statement(next.get());
             around.rejoin(
-                    HostCommands.endorse(identity.sign(chain().statement(next.get()))),
+                    HostCommands.endorse(hasConsented ? statement.bytes() : identity.sign(statement)),
                     host.firstFreeOperation(identity.id()));
         }
     }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.snakeyaml.engine.v2.api.Dump;
@@ -41,6 +44,10 @@ final class GroupFile {
     private GroupFile() {}
 
     static GroupConfig read(Path file) {
+        if (Files.isDirectory(file)) {
+            throw new GroupStartException(
+                    "expected a file such as " + file.resolve(GroupConfig.FILE_NAME) + ", got a folder");
+        }
         LoadSettings settings = LoadSettings.builder()
                 .setSchema(new FailsafeSchema())
                 .setLabel(file.toString())
@@ -78,6 +85,7 @@ final class GroupFile {
                 number(limits.text("envelopeBytesMax")));
         GroupConfig config = new GroupConfig(
                 genesis,
+                chain(genesis, all),
                 rules,
                 all.section("replicas").entries(GroupFile::number, Address::parse),
                 all.section("clients").entries(name -> name, GroupFile::key),
@@ -87,6 +95,36 @@ final class GroupFile {
             checkArgument(read.fields.isEmpty(), "found unknown fields in %s: %s", read.name, read.fields.keySet());
         }
         return config;
+    }
+
+    private static ConfigurationChain chain(Genesis genesis, Section all) {
+        ConfigurationChain chain = ConfigurationChain.of(genesis);
+        if (all.fields.containsKey("chain")) {
+            for (var page : all.section("chain")
+                    .entries(GroupFile::number, Base64.getDecoder()::decode)
+                    .entrySet()) {
+                chain = chain.extendedBy(ByteString.copyFrom(page.getValue()), Ed25519.fastest());
+                checkArgument(
+                        chain.newest().number() == page.getKey(),
+                        "expected 'chain' to prove configuration %s: restore the file",
+                        page.getKey());
+            }
+        }
+        return chain;
+    }
+
+    /** Pages of links, by the last configuration that each proves. */
+    private static Map<Long, String> pages(GroupConfig config) {
+        Map<Long, String> pages = new TreeMap<>();
+        ConfigurationChain written = ConfigurationChain.of(config.genesis());
+        while (written.newest().number() < config.chain().newest().number()) {
+            ByteString page = config.chain().linksAfter(written.newest().number());
+            ConfigurationChain longer = written.extendedBy(page, Ed25519.fastest());
+            checkArgument(!longer.equals(written), "expected a chain whose links are signed");
+            written = longer;
+            pages.put(written.newest().number(), Base64.getEncoder().encodeToString(page.toByteArray()));
+        }
+        return pages;
     }
 
     static void write(GroupConfig config, Path file) {
@@ -113,6 +151,9 @@ final class GroupFile {
         all.put("services", config.services());
         all.put("genesis", first);
         all.put("rules", rules);
+        if (config.chain().newest().number() > 0) {
+            all.put("chain", pages(config));
+        }
         String text = new Dump(DumpSettings.builder()
                         .setDefaultFlowStyle(FlowStyle.BLOCK)
                         .build())

@@ -26,6 +26,7 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
@@ -67,6 +68,7 @@ public final class NetworkLauncher implements Replicas.Networking {
         replicas.forEach(address -> addresses.put(addresses.size(), address));
         GroupConfig config = new GroupConfig(
                 genesis,
+                ConfigurationChain.of(genesis),
                 rules,
                 addresses,
                 new TreeMap<>(Map.of(GroupConfig.AUTHORITY, authority.id())),

@@ -66,7 +66,7 @@ abstract class RemoteGroup implements GroupAccess {
     RemoteGroup(GroupConfig config, Workers workers) {
         this.config = config;
         this.workers = workers;
-        this.chain = ConfigurationChain.of(config.genesis());
+        this.chain = config.chain();
         this.heap = HeapShares.ofThisMachine(1);
         this.payloadLimit = heap.payload(config.rules().envelopeBytesMax());
     }

@@ -92,7 +92,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         inbox = new Inbox(setup.inboxBytes(), GroupSize.MAX_REPLICAS);
         thread = ServiceThread.ordinary(seat, this);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), setup.inboxBytes());
-        Membership membership = new Membership(genesis.groupId(), 0, genesis.replicas(), Ed25519.fastest());
+        Membership membership = Membership.first(setup.chain(), Ed25519.fastest());
         Supplier<ReplicaHost> newHost = () -> new ReplicaHost(genesis, envelopes, setup.mounts(), setup.rules());
         parts = new ReplicaConfig(
                 new Replica(membership, seat, shell.replies.identity()),

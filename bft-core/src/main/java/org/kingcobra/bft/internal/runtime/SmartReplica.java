@@ -22,6 +22,7 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 
 /**
@@ -30,7 +31,13 @@ import org.kingcobra.bft.model.Genesis;
  */
 final class SmartReplica extends ReplicaShell {
     /** What each start of the replica needs. */
-    record Setup(List<Mount> mounts, HostRules rules, OrderSettings settings, long inboxBytes, ReplicaDisk disk) {
+    record Setup(
+            ConfigurationChain chain,
+            List<Mount> mounts,
+            HostRules rules,
+            OrderSettings settings,
+            long inboxBytes,
+            ReplicaDisk disk) {
         static Setup embedded(Member member, List<Mount> mounts, GroupOptions options) {
             int n = member.genesis().size().n();
             HostRules rules = SmartEngine.rules(options, n);
@@ -38,6 +45,7 @@ final class SmartReplica extends ReplicaShell {
                     .map(group -> new GroupOptions.Folder(
                             GroupFolder.replica(group.path(), member.seat()), group.durability()));
             return new Setup(
+                    ConfigurationChain.of(member.genesis()),
                     mounts,
                     rules,
                     SmartEngine.settings(options.settings(), rules),
@@ -61,6 +69,7 @@ final class SmartReplica extends ReplicaShell {
                     options.settings().leaderTimeoutMillis(), fixed.batchEnvelopesMax(), fixed.envelopeBytesMax());
             Optional<GroupOptions.Folder> own = Optional.of(new GroupOptions.Folder(data, options.durability()));
             return new Setup(
+                    config.chain(),
                     mounts,
                     rules,
                     SmartEngine.settings(settings, rules),

@@ -54,10 +54,11 @@ class ConfigurationsTest {
         group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "b:1")).orThrow();
         expect(HostStatus.RECONFIGURATION_UNDER_WAY, group.order(AUTHORITY, AuthorityCommands.move(2, "c:1")));
         Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
+        KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
         group.endorse(KEYS.get(0), next).orThrow();
         group.endorse(KEYS.get(1), next).orThrow();
-        for (int repeatedReplacedOrNew : List.of(1, 3, 4)) {
-            expect(HostStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(repeatedReplacedOrNew), next));
+        for (int repeatedOrNew : List.of(1, 4)) {
+            expect(HostStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(repeatedOrNew), next));
         }
         expect(
                 HostStatus.RECONFIGURATION_REFUSED,
@@ -70,6 +71,44 @@ class ConfigurationsTest {
         group.idle(1);
         assertEquals(next, group.host.configuration());
         expect(HostStatus.NOT_A_REPLICA, group.order(KEYS.get(3), REJOIN));
+    }
+
+    @Test
+    void aReplicaThatDoesNotConsentToAReplacementCanItselfBeReplaced() {
+        group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "")).orThrow();
+        Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
+        KEYS.subList(0, 2).forEach(voter -> group.consent(voter, next).orThrow());
+        expect(HostStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(3), next));
+        expect(HostStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(2), next));
+        expect(HostStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(2), AuthorityCommands.withdraw()));
+
+        group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
+        group.order(AUTHORITY, AuthorityCommands.replace(2, NEW.id(), "")).orThrow();
+        expect(HostStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(0), next));
+        group.endorseAll();
+
+        assertEquals(2, group.host.configuration().seatOf(NEW.id()));
+    }
+
+    @Test
+    void aReplicaThatConsentsAndNeverSignsBlocksNothing() {
+        group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "")).orThrow();
+        Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
+        KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
+        refuses(AuthorityCommands.withdraw(), "no replacement waits");
+
+        List.of(0, 1, 3).forEach(seat -> group.endorse(KEYS.get(seat), next).orThrow());
+
+        assertEquals(
+                next,
+                ROOT.extendedBy(group.host.configurations().linksAfter(0), Ed25519.fastest())
+                        .newest());
+    }
+
+    @Test
+    void aChangeThatVotersMayHaveSignedIsNotWithdrawn() {
+        group.order(AUTHORITY, AuthorityCommands.move(3, "b:1")).orThrow();
+        refuses(AuthorityCommands.withdraw(), "no replacement waits");
     }
 
     @Test

@@ -95,9 +95,18 @@ final class GovernedHost {
                 voter, HostCommands.endorse(voter.sign(host.configurations().statement(next))));
     }
 
+    Reply consent(Identity voter, Configuration next) {
+        return order(
+                voter,
+                HostCommands.endorse(host.configurations().statement(next).bytes()));
+    }
+
     /** Brings the proposed configuration into force. */
     void endorseAll() {
         idle(WINDOW);
+        KEYS.forEach(voter -> host.toEndorse(voter.id())
+                .filter(next -> host.proposalLacksConsent())
+                .ifPresent(next -> consent(voter, next).orThrow()));
         KEYS.forEach(voter -> host.toEndorse(voter.id())
                 .ifPresent(next -> endorse(voter, next).orThrow()));
         idle(WINDOW);

@@ -54,6 +54,7 @@ class GroupInFolderTest {
                 ContractGroup.awaitAll(replies);
                 replies.forEach(CompletableFuture::join);
                 ContractSupport.assertOneHistory(contract, start * OPERATIONS);
+                LoopbackGroup.await(() -> contract.group.status(3).ready());
             }
         }
         assertEquals(1, genesis.stream().distinct().count());

@@ -27,6 +27,7 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -59,7 +60,8 @@ final class LoopbackGroup implements AutoCloseable {
                         .map(seat -> ContractGroup.replica(seat).id())
                         .toList(),
                 Optional.of(AUTHORITY.id()));
-        config = new GroupConfig(genesis, rules, addresses, new TreeMap<>(), new TreeMap<>(), folder);
+        config = new GroupConfig(
+                genesis, ConfigurationChain.of(genesis), rules, addresses, new TreeMap<>(), new TreeMap<>(), folder);
     }
 
     static ReplicaOptions options(int seat) {

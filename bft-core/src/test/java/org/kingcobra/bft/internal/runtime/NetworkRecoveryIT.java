@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
@@ -112,6 +113,14 @@ class NetworkRecoveryIT {
             await(() -> !ContractSupport.agreedTime(client).isEmpty()
                     && !group.server(0).status().running());
             assertEquals(Optional.empty(), group.server(0).awaitStop());
+            Path file = folder.resolve(GroupConfig.FILE_NAME);
+            group.config.withChain(authority.chain(group.config.genesis())).save(file);
+            assertEquals(
+                    authority.configuration(), GroupConfig.load(file).chain().newest());
+            try (Client pinned = group.client(GroupConfig.load(file), Identities.generate())) {
+                assertEquals(
+                        "1", pinned.read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
+            }
             try (Client late = Clients.connect(
                     group.config.withAddresses(Map.of(5, elsewhere)), Identities.generate(), LoopbackGroup.CLIENT)) {
                 assertEquals(1, append(late, "after"));
