@@ -42,11 +42,16 @@ final class ReplyRoute {
                         group.parties().genesis(), seat, group.parties().replica(seat), leaf));
     }
 
-    /** Answers BUSY to a client whose envelope found no room. */
+    /** Answers BUSY to a client whose envelope has found no room, or has lost it. */
     void admitted(int from, SimMessage.Request request, Admission admission) {
         if (admission.outcome() == Admission.Outcome.BUSY && !group.isReplica(from)) {
             Notice.Busy.of(request.bytes(), admission.reason())
                     .ifPresent(busy -> group.send(seat, from, new SimMessage.Refusal(busy)));
+        }
+        for (ByteString dropped : admission.displaced()) {
+            Notice.Busy.of(dropped, Admission.DISPLACED)
+                    .ifPresent(busy -> group.nodeOf(busy.client())
+                            .ifPresent(node -> group.send(seat, node, new SimMessage.Refusal(busy))));
         }
     }
 

@@ -3,6 +3,7 @@ package org.kingcobra.sim;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.model.ClientId;
@@ -34,6 +35,10 @@ final class SimClients {
 
     List<SimClient> all() {
         return clients;
+    }
+
+    Optional<Integer> nodeOf(ClientId client) {
+        return Optional.ofNullable(nodes.get(client));
     }
 
     boolean areDone() {

@@ -2,6 +2,7 @@ package org.kingcobra.sim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
@@ -10,6 +11,7 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.sim.ClientLoad.ClientPace;
@@ -322,6 +324,10 @@ final class SimGroup {
 
     List<Integer> audience(Execution.Answer leaf) {
         return clients.audience(leaf);
+    }
+
+    Optional<Integer> nodeOf(ClientId client) {
+        return clients.nodeOf(client);
     }
 
     int seats() {

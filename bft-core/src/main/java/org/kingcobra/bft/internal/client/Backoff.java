@@ -37,6 +37,9 @@ final class Backoff<C> {
 
     private int window;
 
+    /** Since the window last changed. */
+    private int answers;
+
     /** Envelopes below this number left before the window last shrank. They do not shrink it again. */
     private long shrunkAt;
 
@@ -73,6 +76,7 @@ final class Backoff<C> {
         }
         if (isOverload(byReplica) && envelope.firstOperation() >= shrunkAt) {
             shrunkAt = nextNumber;
+            answers = 0;
             window = Math.max(1, window / 2);
             StringJoiner reasons = new StringJoiner("; ");
             byReplica.forEach((seat, each) -> reasons.add("replica " + seat + ": " + each.reason));
@@ -90,9 +94,10 @@ final class Backoff<C> {
         return refused.values().stream().anyMatch(this::isOverload);
     }
 
-    /** On the answer to an envelope that fewer than f+1 refused: widen the window by one. */
+    /** On a window of answers to envelopes that fewer than f+1 refused: widen it by one (Chiu and Jain, 1989). */
     void answered(OutgoingEnvelope<C> envelope) {
-        if (!forget(envelope) && window < windowMax) {
+        if (!forget(envelope) && window < windowMax && ++answers >= window) {
+            answers = 0;
             window++;
         }
     }

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -89,20 +90,23 @@ public final class Admitting {
         if (via == state.me && known.isEmpty() && !state.leads()) {
             state.pool.dropAbandonedFor(envelope, state.nowMicros);
         }
+        List<ByteString> displaced = new ArrayList<>();
         boolean isTaken = mayHaveMorePending(origin)
-                && (known.isPresent() || isInTime(origin, envelope))
+                && (known.isPresent() || isInTime(origin, envelope, displaced))
                 && state.pool.add(origin, envelope, digest, state.nowMicros);
         if (known.isPresent()) {
             return Admission.KNOWN;
         }
-        return isTaken ? Admission.TAKEN : Admission.busy("more is pending than is ordered in good time");
+        return isTaken
+                ? new Admission(Admission.Outcome.TAKEN, "", displaced)
+                : new Admission(Admission.Outcome.BUSY, "more is pending than is ordered in good time", displaced);
     }
 
     /** The backlog limit applies neither to forwarded envelopes nor to the few that replicas sign. */
-    private boolean isInTime(PendingPool.Origin origin, ByteString envelope) {
+    private boolean isInTime(PendingPool.Origin origin, ByteString envelope, List<ByteString> displaced) {
         return origin.via() != state.me
                 || state.membership.isOf(origin.client())
-                || state.pool.isInTime(origin.client(), envelope);
+                || state.pool.isInTime(origin.client(), envelope, displaced::add);
     }
 
     private boolean mayHaveMorePending(PendingPool.Origin origin) {
@@ -114,8 +118,15 @@ public final class Admitting {
      * towards no f+1 answers and proves nothing.
      *
      * @param reason for a person; empty where there is nothing to explain
+     * @param displaced envelopes of other clients that were dropped to make room. Those clients get BUSY
      */
-    public record Admission(Outcome outcome, String reason) {
+    public record Admission(Outcome outcome, String reason, List<ByteString> displaced) {
+        public static final String DISPLACED = "a client with less pending took its place";
+
+        private Admission(Outcome outcome, String reason) {
+            this(outcome, reason, List.of());
+        }
+
         /** What its client may conclude. */
         public enum Outcome {
             /** The envelope is pending. */
@@ -128,7 +139,6 @@ public final class Admitting {
             REFUSED
         }
 
-        static final Admission TAKEN = new Admission(Outcome.TAKEN, "");
         public static final Admission ANSWERED = new Admission(Outcome.KNOWN, "its answer is on its way");
         static final Admission KNOWN = new Admission(Outcome.KNOWN, "");
 

@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +101,8 @@ final class PendingPool {
     }
 
     /** Whether the group can order one more envelope in time. The largest user makes room for smaller ones. */
-    boolean isInTime(ClientId client, ByteString envelope) {
-        return makesRoom(client, weight(envelope), backlog.bytesMax());
+    boolean isInTime(ClientId client, ByteString envelope, Consumer<ByteString> displaced) {
+        return makesRoom(client, weight(envelope), backlog.bytesMax(), displaced);
     }
 
     /**
@@ -127,7 +128,7 @@ final class PendingPool {
     boolean add(Origin origin, ByteString envelope, Digest digest, long nowMicros) {
         long weight = weight(envelope);
         boolean isAllowed = origin.via() == me || forwards.hasRoom(origin.via(), backlog);
-        if (isAllowed && !pending.containsKey(digest) && makesRoom(origin.client(), weight, BYTES_MAX)) {
+        if (isAllowed && !pending.containsKey(digest) && makesRoom(origin.client(), weight, BYTES_MAX, gone -> {})) {
             Pending news = new Pending(
                     origin,
                     envelope,
@@ -200,10 +201,11 @@ final class PendingPool {
         return pending.size() < settings.pendingEnvelopesMax() && isWithin;
     }
 
-    private boolean makesRoom(ClientId client, long weight, long bytesMax) {
+    private boolean makesRoom(ClientId client, long weight, long bytesMax, Consumer<ByteString> displaced) {
         boolean isPossible = true;
         while (isPossible && !hasRoom(weight, bytesMax)) {
             Optional<Digest> newest = shares.toMakeRoomFor(client, weight);
+            newest.map(pending::get).filter(gone -> !gone.proposed).ifPresent(gone -> displaced.accept(gone.envelope));
             newest.ifPresent(this::remove);
             isPossible = newest.isPresent();
         }

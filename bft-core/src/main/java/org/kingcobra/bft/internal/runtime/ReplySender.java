@@ -62,13 +62,18 @@ final class ReplySender {
         }
     }
 
-    /** Answers BUSY if the replica had no room for the envelope. */
+    /** Answers BUSY for each envelope that has found no room, or has lost it. */
     void admitted(ByteString envelope, Admission admission) {
         if (admission.outcome() == Admission.Outcome.BUSY) {
-            Notice.Busy.of(envelope, admission.reason())
-                    .ifPresent(busy ->
-                            Optional.ofNullable(clients.get(busy.client())).ifPresent(sink -> notice(sink, busy)));
+            busy(envelope, admission.reason());
         }
+        admission.displaced().forEach(dropped -> busy(dropped, Admission.DISPLACED));
+    }
+
+    private void busy(ByteString envelope, String reason) {
+        Notice.Busy.of(envelope, reason)
+                .ifPresent(
+                        busy -> Optional.ofNullable(clients.get(busy.client())).ifPresent(sink -> notice(sink, busy)));
     }
 
     void notice(ReplySink sink, Notice notice) {

@@ -44,7 +44,8 @@ class CrowdedPoolTest {
         OrderingReplica follower = replica(1);
         forwardMany(0, follower);
 
-        assertEquals(Admission.TAKEN, follower.submit(envelope("request"), 2));
+        assertEquals(
+                Admission.Outcome.TAKEN, follower.submit(envelope("request"), 2).outcome());
         assertTrue(Scene.said(follower.step(new Event.Tick(), 1_002)).contains("STOP 1.0"));
     }
 
@@ -62,7 +63,9 @@ class CrowdedPoolTest {
     void requestsThatTheirClientsHaveGivenUpMakeRoom() {
         OrderingReplica follower = replica(1);
         for (int i = 0; i < 32; i++) {
-            assertEquals(Admission.TAKEN, follower.submit(envelope("" + i), 1));
+            assertEquals(
+                    Admission.Outcome.TAKEN,
+                    follower.submit(envelope("" + i), 1).outcome());
         }
         // The five awaited ones are ordered late, so the bound shrinks below what remains.
         List<Batch> awaited = List.of(Scene.batch("0", "1", "2"), Scene.batch("3", "4"));
@@ -76,6 +79,8 @@ class CrowdedPoolTest {
         assertEquals(
                 Admission.Outcome.BUSY,
                 follower.submit(envelope("request"), 700).outcome());
-        assertEquals(Admission.TAKEN, follower.submit(envelope("request"), 1_001));
+        assertEquals(
+                Admission.Outcome.TAKEN,
+                follower.submit(envelope("request"), 1_001).outcome());
     }
 }

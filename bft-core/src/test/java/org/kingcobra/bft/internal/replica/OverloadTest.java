@@ -79,6 +79,21 @@ class OverloadTest {
         }
     }
 
+    @Test
+    void anEnvelopeThatLosesItsPlaceIsNamedSoThatItsClientGetsBusy() {
+        bench.seat(0).start(Durability.MEMORY);
+        ReplicaNode node = bench.seat(0).node();
+        long taken = 0;
+        while (node.submit(bench.envelope(clients.get(0), taken + 1), 0).outcome() == Outcome.TAKEN) {
+            taken++;
+        }
+
+        Admission modest = node.submit(bench.envelope(clients.get(1), 1), 0);
+
+        assertEquals(Outcome.TAKEN, modest.outcome());
+        assertEquals(List.of(bench.envelope(clients.get(0), taken)), modest.displaced());
+    }
+
     private void submit(ReplicaNode node, List<ByteString> envelopes) {
         for (ByteString envelope : envelopes) {
             Admission admission = node.submit(envelope, bench.nowMicros());

@@ -93,7 +93,7 @@ class GroupClientNoticesTest {
         assertFalse(client.isGroupOverloaded());
         answer(3);
         answer(4);
-        assertEquals(8, group.submitted.size());
+        assertEquals(4 + 3, group.submitted.size(), "two answers widen a window of two by one");
         runTimers();
         assertEquals(List.of(), group.resentTo);
     }
