@@ -37,6 +37,16 @@
             <artifactId>jqwik-api</artifactId>
             <optional>true</optional>
         </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-handler</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- the tests on real groups sign as the command line does -->
         <dependency>
             <groupId>software.amazon.cryptools</groupId>

@@ -3,6 +3,7 @@ package org.kingcobra.bft;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import org.kingcobra.bft.state.StateImage;
 
 /** One running replica of a group on several machines. All methods are safe to call from any thread. */
 public interface ReplicaServer extends AutoCloseable {
@@ -27,6 +28,9 @@ public interface ReplicaServer extends AutoCloseable {
      * @throws IllegalStateException if the replica has an empty folder and still waits for its peers
      */
     <S extends Service, R> R look(Class<S> type, Function<S, R> view);
+
+    /** Its state between two batches, as {@link ReplicaGroup#snapshot} gives it. */
+    StateImage snapshot();
 
     /** Renews its TLS certificate now, and replaces its links without a gap. It also does so by itself. */
     void renewCertificate();

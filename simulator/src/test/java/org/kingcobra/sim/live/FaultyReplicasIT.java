@@ -5,19 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
@@ -26,6 +35,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.fault.Behaviour;
@@ -85,57 +95,109 @@ class FaultyReplicasIT {
     @ParameterizedTest
     @EnumSource
     void theGroupGoesOnWithRightAnswers(Behaviour behaviour, @TempDir Path folder) {
-        boolean needsRestarts = AT_RESTARTS.contains(behaviour);
-        int faulty = needsRestarts ? 1 : 0; // Replica 0 leads first.
-        // A leader may be replaced before a correct replica has seen both proposals. Restarts let it lead again.
-        boolean mayRestart = needsRestarts || PROVABLE.contains(behaviour);
-        GroupOptions options = mayRestart ? PATIENT.withFolder(folder, Durability.DURABLE) : PATIENT;
+        GroupOptions options = mayRestart(behaviour) ? PATIENT.withFolder(folder, Durability.DURABLE) : PATIENT;
         try (FaultyReplicas replicas = FaultyReplicas.start(4, options, Mount.of(Counting::new));
                 Client client = replicas.group().client(Identities.generate())) {
-            replicas.begin(faulty, behaviour);
-            long startNanos = System.nanoTime();
-            for (int round = 0;
-                    !replicas.acted().containsKey(behaviour)
-                            || (PROVABLE.contains(behaviour) && !isProved(client))
-                            || round == 0;
-                    round++) {
-                assertTrue(
-                        System.nanoTime() - startNanos < GIVE_UP_NANOS,
-                        () -> "not played or not named: " + replicas.acted());
-                if (needsRestarts || (mayRestart && round > 0)) {
-                    restart(replicas.group(), round % 4, behaviour, client);
-                }
-                count(client, behaviour == Behaviour.SLOW_LEADER ? SLOW_ANSWERS : ANSWERS);
-            }
-            assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), "nobody else is blamed");
-            boolean isReported = client.faults().stream()
-                    .map(ReplicaFault::kind)
-                    .anyMatch(kind ->
-                            kind == ReplicaFault.Kind.VOTED_TWICE || kind == ReplicaFault.Kind.PROPOSED_A_FORGERY);
-            assertTrue(
-                    !isReported
-                            || IntStream.range(0, 4)
-                                    .anyMatch(seat ->
-                                            replicas.group().metrics(seat).count(faulty, ReplicaMetrics.Conduct.PROOF)
-                                                    > 0),
-                    "a replica's proof is in its metrics");
-            System.out.printf(
-                    "%s: acted %d times, %d answers, longest wait %d ms, %s%n",
-                    behaviour,
-                    replicas.acted().get(behaviour),
-                    answered,
-                    TimeUnit.NANOSECONDS.toMillis(longestNanos),
-                    isProved(client) ? "named with proof" : "no proof");
+            ReplicaGroup group = replicas.group();
+            replicas.begin(faultySeat(behaviour), behaviour);
+            play(behaviour, client, new Controls(replicas::acted, group::crash, group::restart, group::metrics));
         }
     }
 
+    static Stream<Behaviour> overTls() {
+        return Boolean.getBoolean("kingcobra.nightly")
+                ? Stream.of(Behaviour.values())
+                : Stream.of(Behaviour.FALSE_REPLIES);
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void overTls(Behaviour behaviour, @TempDir Path folder) throws InterruptedException {
+        try (FaultyTlsGroup group = new FaultyTlsGroup(folder, Mount.of(Counting::new))) {
+            group.startAll();
+            try (Client client = Clients.connect(group.config, Identities.generate(), PATIENT.client())) {
+                group.faults.begin(faultySeat(behaviour), behaviour);
+                play(
+                        behaviour,
+                        client,
+                        new Controls(
+                                group.faults::acted,
+                                seat -> group.server(seat).crash(),
+                                group::start,
+                                seat -> group.server(seat).metrics()));
+                for (int seat = 0; seat < 4; seat++) {
+                    ReplicaServer server = group.server(seat);
+                    if (seat != faultySeat(behaviour)) {
+                        Awaitility.await("replica " + seat)
+                                .atMost(Duration.ofMinutes(1))
+                                .until(() -> server.status()
+                                        .stateRoots()
+                                        .equals(group.server(3).status().stateRoots()));
+                    }
+                }
+            }
+        }
+    }
+
+    private record Controls(
+            Supplier<Map<Behaviour, Long>> acted,
+            IntConsumer crash,
+            IntConsumer restart,
+            IntFunction<ReplicaMetrics> metrics) {}
+
+    /** Replica 0 leads first. */
+    private static int faultySeat(Behaviour behaviour) {
+        return AT_RESTARTS.contains(behaviour) ? 1 : 0;
+    }
+
+    /** A leader may be replaced before a correct replica has seen both proposals. Restarts let it lead again. */
+    private static boolean mayRestart(Behaviour behaviour) {
+        return AT_RESTARTS.contains(behaviour) || PROVABLE.contains(behaviour);
+    }
+
+    private void play(Behaviour behaviour, Client client, Controls group) {
+        int faulty = faultySeat(behaviour);
+        long startNanos = System.nanoTime();
+        for (int round = 0;
+                !group.acted.get().containsKey(behaviour)
+                        || (PROVABLE.contains(behaviour) && !isProved(client))
+                        || round == 0;
+                round++) {
+            assertTrue(
+                    System.nanoTime() - startNanos < GIVE_UP_NANOS,
+                    () -> "not played or not named: " + group.acted.get());
+            if (AT_RESTARTS.contains(behaviour) || (mayRestart(behaviour) && round > 0)) {
+                restart(group, round % 4, behaviour, client);
+            }
+            count(client, behaviour == Behaviour.SLOW_LEADER ? SLOW_ANSWERS : ANSWERS);
+        }
+        assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), "nobody else is blamed");
+        boolean isReported = client.faults().stream()
+                .map(ReplicaFault::kind)
+                .anyMatch(
+                        kind -> kind == ReplicaFault.Kind.VOTED_TWICE || kind == ReplicaFault.Kind.PROPOSED_A_FORGERY);
+        assertTrue(
+                !isReported
+                        || IntStream.range(0, 4)
+                                .anyMatch(seat ->
+                                        group.metrics.apply(seat).count(faulty, ReplicaMetrics.Conduct.PROOF) > 0),
+                "a replica's proof is in its metrics");
+        System.out.printf(
+                "%s: acted %d times, %d answers, longest wait %d ms, %s%n",
+                behaviour,
+                group.acted.get().get(behaviour),
+                answered,
+                TimeUnit.NANOSECONDS.toMillis(longestNanos),
+                isProved(client) ? "named with proof" : "no proof");
+    }
+
     /** A restarted leader steps down. A replica that has missed a checkpoint fetches a state. */
-    private void restart(ReplicaGroup group, int replica, Behaviour behaviour, Client client) {
-        group.crash(replica);
+    private void restart(Controls group, int replica, Behaviour behaviour, Client client) {
+        group.crash.accept(replica);
         if (behaviour == Behaviour.FALSE_STATE) {
             count(client, ANSWERS);
         }
-        group.restart(replica);
+        group.restart.accept(replica);
     }
 
     private static boolean isProved(Client client) {

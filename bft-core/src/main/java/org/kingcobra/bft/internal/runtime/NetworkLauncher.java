@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
@@ -102,8 +103,14 @@ public final class NetworkLauncher implements Replicas.Networking {
 
     @Override
     public ReplicaServer join(GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts) {
+        return join(config, id, options, mounts, UnaryOperator.identity());
+    }
+
+    /** Starts a replica whose messages pass through a wrapper of its links. Tests inject faults there. */
+    public static ReplicaServer join(
+            GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         requireNetty();
-        return NetworkReplica.join(config, id, options, mounts);
+        return NetworkReplica.join(config, id, options, mounts, wrapper);
     }
 
     @Override

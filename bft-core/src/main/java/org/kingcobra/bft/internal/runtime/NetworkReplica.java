@@ -17,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
@@ -38,9 +39,11 @@ import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.StateImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +61,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     final ReplicaEndpoint endpoint;
     private final SmartReplica replica;
     private final BootWitness boots;
+    private final UnaryOperator<Links> wrapper;
     private final ReplicaClocks clock;
     private final NetworkThreads threads = new NetworkThreads();
     private final Workers workers = new Workers();
@@ -79,7 +83,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             SmartReplica.Setup setup,
             ConnectionLimits limits,
             TlsContexts tls,
-            BootWitness boots) {
+            BootWitness boots,
+            UnaryOperator<Links> wrapper) {
+        this.wrapper = wrapper;
         Transport.Settings settings = new Transport.Settings(
                 "replica " + member.seat(),
                 List.of(Lane.ORDER_LANE, Lane.STATE_LANE),
@@ -93,14 +99,12 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT);
     }
 
-    static ReplicaServer join(GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts) {
+    static ReplicaServer join(
+            GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         InetSocketAddress address = listenAddress(config, id, options);
         Member member =
                 new Member(config.genesis(), id, options.identity().orElseGet(() -> config.identity("replica-" + id)));
-        int seatOfKey = config.genesis().replicas().indexOf(member.identity().id());
-        if (seatOfKey >= 0 && seatOfKey != id) {
-            throw new GroupStartException("expected the key of replica " + id + ", got that of replica " + seatOfKey);
-        }
+        checkKey(config.chain(), id, member.identity().id());
         Path data = options.data().orElse(GroupFolder.replica(config.keyFolder(), id));
         SmartReplica.Setup setup = SmartReplica.Setup.networked(config, id, options, data, mounts);
         TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity(), options.tls());
@@ -111,7 +115,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                     setup,
                     options.limits(),
                     tls,
-                    new BootWitness(data, member, ReplicaEndpoint.digest(mounts)));
+                    new BootWitness(data, member, ReplicaEndpoint.digest(mounts)),
+                    wrapper);
             server.start(address);
             return server;
         } catch (IOException e) {
@@ -120,6 +125,20 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                             + (e instanceof FileSystemException ? e : e.getMessage()),
                     e);
         }
+    }
+
+    /** A key that the chain does not know may have been added since. */
+    private static void checkKey(ConfigurationChain chain, int id, ClientId key) {
+        chain.lastWith(key).ifPresent(last -> {
+            if (last.seatOf(key) != id) {
+                throw new GroupStartException(
+                        "expected the key of replica " + id + ", got that of replica " + last.seatOf(key));
+            }
+            if (!chain.newest().key(id).orElse(key).equals(key)) {
+                throw new GroupStartException(
+                        "key " + key.abbreviated() + " was replaced: start replica " + id + " with its new key");
+            }
+        });
     }
 
     private static InetSocketAddress listenAddress(GroupConfig config, int id, ReplicaOptions options) {
@@ -200,6 +219,11 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     }
 
     @Override
+    public Links wrap(Links direct) {
+        return wrapper.apply(direct);
+    }
+
+    @Override
     public ByteString bootToken() {
         return boots.token();
     }
@@ -270,6 +294,11 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     @Override
     public <S extends Service, R> R look(Class<S> type, Function<S, R> view) {
         return replica.look(host -> view.apply(host.service(type)));
+    }
+
+    @Override
+    public StateImage snapshot() {
+        return replica.look(host -> host.snapshot().copy());
     }
 
     @Override

@@ -51,6 +51,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         void afterBootFrames(Runnable task);
 
         void retired();
+
+        /** What the replica sends through: these links, unless a test puts faults between. */
+        Links wrap(Links direct);
     }
 
     final SmartReplica replica;
@@ -71,7 +74,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         this.owner = owner;
         this.format = setup.disk().format;
         this.services = digest(setup.mounts());
-        this.replica = new SmartReplica(member, setup, new TransportLinks());
+        this.replica = new SmartReplica(member, setup, owner.wrap(new TransportLinks()));
         this.sessions = new ClientSessions(replica, this::configurations);
         this.transport = newTransport.apply(this);
     }

@@ -1,0 +1,327 @@
+package org.kingcobra.sim.live;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.byzantine.ByzantineReplica;
+import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
+import org.kingcobra.sim.byzantine.FalseAnswer;
+import org.kingcobra.sim.byzantine.Plot;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.kernel.RandomStream;
+
+/** Puts the simulator's Byzantine behaviours between real replicas of one process and their links. */
+final class FaultyLinks implements AutoCloseable {
+    private final List<Identity> identities;
+    private final OrderSettings settings;
+    private final Supplier<Genesis> genesis;
+    private final IntFunction<StateImage> states;
+    private final Map<Integer, FaultySeat> seats = new ConcurrentHashMap<>();
+    private final Map<Behaviour, Long> acted = new TreeMap<>();
+    private final RandomStream random;
+    private final Plot plot;
+    /** On it, all faulty replicas think: they wait for the others, and nobody waits for them. */
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1,
+            new ThreadFactoryBuilder()
+                    .setNameFormat("kingcobra-faulty")
+                    .setDaemon(true)
+                    .build());
+
+    FaultyLinks(
+            List<Identity> identities,
+            EngineSettings engine,
+            Supplier<Genesis> genesis,
+            IntFunction<StateImage> states) {
+        this.identities = identities;
+        this.genesis = genesis;
+        this.states = states;
+        long seed = System.nanoTime();
+        random = RandomStream.named(seed, "faulty replicas");
+        plot = new Plot(RandomStream.named(seed, "plot"));
+
+        OrderSettings usual = OrderSettings.DEFAULT;
+        settings = new OrderSettings(
+                usual.window(),
+                usual.checkpointInterval(),
+                engine.batchEnvelopesMax(),
+                engine.envelopeBytesMax(),
+                usual.pendingEnvelopesMax(),
+                TimeUnit.MILLISECONDS.toMicros(engine.leaderTimeoutMillis()),
+                usual.statusMicros(),
+                usual.idleStatusMicros());
+    }
+
+    Links around(Links direct) {
+        return new Tapped(direct);
+    }
+
+    void begin(int replica, Behaviour behaviour) {
+        FaultySeat seat = seats.computeIfAbsent(replica, FaultySeat::new);
+        onThread(() -> seat.faulty.begin(behaviour));
+    }
+
+    void end(int replica, Behaviour behaviour) {
+        FaultySeat seat = seats.get(replica);
+        if (seat != null) {
+            onThread(() -> seat.faulty.end(behaviour));
+        }
+    }
+
+    Map<Behaviour, Long> acted() {
+        synchronized (acted) {
+            return new TreeMap<>(acted);
+        }
+    }
+
+    private void onThread(Runnable action) {
+        try {
+            thread.execute(action);
+        } catch (RejectedExecutionException e) {
+            return; // the group has ended
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+
+    /** The group's links, with a faulty replica in front of those from and to its seat. */
+    private final class Tapped implements Links {
+        private final Links direct;
+
+        Tapped(Links direct) {
+            this.direct = direct;
+        }
+
+        @Override
+        public void send(int from, int to, Topic topic, ByteString message) {
+            FaultySeat sender = seats.get(from);
+            FaultySeat receiver = seats.get(to);
+            if (sender != null) {
+                onThread(() -> sender.says(this, to, topic, message));
+            } else if (receiver != null) {
+                onThread(() -> receiver.hears(this, from, topic, message));
+            } else {
+                direct.send(from, to, topic, message);
+            }
+        }
+
+        /** A seat's behaviours end when its key is replaced. */
+        @Override
+        public void configured(int seat, ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
+            seats.keySet()
+                    .removeIf(faulty ->
+                            chain.newest().seatOf(identities.get(faulty).id()) < 0);
+            direct.configured(seat, chain, peers);
+        }
+
+        @Override
+        public FormatVersion format(int to) {
+            return direct.format(to);
+        }
+
+        @Override
+        public void retired(int seat) {
+            direct.retired(seat);
+        }
+
+        @Override
+        public void request(int to, ByteString envelope) {
+            FaultySeat receiver = seats.get(to);
+            if (receiver != null) {
+                onThread(() -> receiver.faulty.requested(identities.size(), envelope));
+            }
+            direct.request(to, envelope);
+        }
+
+        @Override
+        public void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
+            FaultySeat sender = seats.get(from);
+            if (sender == null) {
+                direct.answer(from, reply, client);
+            } else {
+                onThread(() -> sender.answers(reply, client));
+            }
+        }
+    }
+
+    /** What a faulty replica has at hand. */
+    private final class FaultySeat implements Place {
+        private final int seat;
+        private final ByzantineReplica faulty;
+        private final RandomStream chance;
+        private @Nullable Tapped links;
+        private @Nullable Consumer<SignedReply> client;
+        private long said;
+
+        FaultySeat(int seat) {
+            this.seat = seat;
+            this.chance = RandomStream.named(random.nextLong(), "seat " + seat);
+            this.faulty = new ByzantineReplica(this);
+        }
+
+        void says(Tapped through, int to, Links.Topic topic, ByteString message) {
+            links = through;
+            if (topic == Links.Topic.ORDER) {
+                MessageCodec.decode(message).ifPresent(honest -> faulty.send(to, honest));
+            } else {
+                TransferCodec.decode(message).ifPresent(honest -> faulty.send(to, honest));
+            }
+        }
+
+        void hears(Tapped through, int from, Links.Topic topic, ByteString message) {
+            links = through;
+            boolean isForAll = true;
+            if (topic == Links.Topic.ORDER) {
+                isForAll = MessageCodec.decode(message)
+                        .filter(told -> faulty.heard(from, told))
+                        .isPresent();
+            } else {
+                TransferCodec.decode(message).ifPresent(told -> faulty.heard(from, told));
+            }
+            if (isForAll) {
+                through.direct.send(from, seat, topic, message);
+            }
+        }
+
+        void answers(SignedReply honest, Consumer<SignedReply> to) {
+            client = to;
+            faulty.answer(identities.size(), honest);
+        }
+
+        @Override
+        public int seat() {
+            return seat;
+        }
+
+        @Override
+        public Membership membership() {
+            return new Membership(
+                    group(), 0, identities.stream().map(Identity::id).toList(), Ed25519.fastest());
+        }
+
+        @Override
+        public OrderSettings settings() {
+            return settings;
+        }
+
+        @Override
+        public Digest group() {
+            return genesis.get().groupId();
+        }
+
+        @Override
+        public Identity identity() {
+            return identities.get(seat);
+        }
+
+        @Override
+        public Optional<StateImage> state() {
+            return Optional.of(states.apply(seat));
+        }
+
+        @Override
+        public RandomStream random() {
+            return chance;
+        }
+
+        @Override
+        public Plot plot() {
+            return plot;
+        }
+
+        @Override
+        public void send(int to, Message message) {
+            transmit(to, Links.Topic.ORDER, MessageCodec.encode(message));
+        }
+
+        @Override
+        public void send(int to, TransferMessage message) {
+            transmit(to, Links.Topic.STATE, TransferCodec.encode(message));
+        }
+
+        /** To another faulty replica as well. */
+        private void transmit(int to, Links.Topic topic, ByteString bytes) {
+            Tapped through = links;
+            if (to != seat && through != null) {
+                said++;
+                FaultySeat receiver = seats.get(to);
+                if (receiver == null) {
+                    through.direct.send(seat, to, topic, bytes);
+                } else {
+                    receiver.hears(through, seat, topic, bytes);
+                }
+            }
+        }
+
+        @Override
+        public void answer(int node, ByteString leaf, Optional<SignedReply> honest) {
+            Consumer<SignedReply> to = client;
+            if (to != null) {
+                said++;
+                Optional<SignedReply> truth =
+                        honest.filter(reply -> reply.getLeaf().equals(leaf));
+                to.accept(truth.orElseGet(() -> FalseAnswer.of(genesis.get(), seat, identity(), leaf, honest)));
+            }
+        }
+
+        @Override
+        public void request(ByteString envelope) {
+            Tapped through = links;
+            for (int to = 0; to < identities.size() && through != null; to++) {
+                if (to != seat) {
+                    said++;
+                    through.direct.request(to, envelope);
+                }
+            }
+        }
+
+        @Override
+        public long said() {
+            return said;
+        }
+
+        @Override
+        public void misbehaved(Behaviour behaviour) {
+            synchronized (acted) {
+                acted.merge(behaviour, 1L, Math::addExact);
+            }
+        }
+
+        @Override
+        public void after(long delayMicros, Runnable action) {
+            var unused = thread.schedule(action, delayMicros, TimeUnit.MICROSECONDS);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.kingcobra.sim.live;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.runtime.NetworkLauncher;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Identity;
+
+/** Four replicas in this JVM, with TLS over loopback and a folder each. What a faulty one says travels on its own links. */
+final class FaultyTlsGroup implements AutoCloseable {
+    final GroupConfig config;
+    final FaultyLinks faults;
+    private final Mount mount;
+    private final List<Identity> keys;
+    private final Links tapped;
+    private final Map<Integer, ReplicaServer> servers = new ConcurrentHashMap<>();
+    private final Map<Integer, Links> links = new ConcurrentHashMap<>();
+
+    FaultyTlsGroup(Path folder, Mount mount) {
+        this.mount = mount;
+        // Below the ephemeral range, so that no connection takes a port while its replica is down.
+        List<Address> addresses = IntStream.range(30_000, 32_000)
+                .filter(FaultyTlsGroup::isFree)
+                .limit(4)
+                .mapToObj(port -> new Address("localhost", port))
+                .toList();
+        GroupConfig made = GroupConfig.create(folder, addresses);
+        config = made;
+        keys = IntStream.range(0, 4)
+                .mapToObj(seat -> made.identity("replica-" + seat))
+                .toList();
+        faults = new FaultyLinks(
+                keys,
+                EngineSettings.DEFAULT,
+                made::genesis,
+                seat -> server(seat).snapshot());
+        tapped = faults.around(new BySender());
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    void startAll() throws InterruptedException {
+        IntStream.range(0, 4).forEach(this::start);
+        for (ReplicaServer server : servers.values()) {
+            assertTrue(server.awaitReady(Duration.ofMinutes(2)));
+        }
+    }
+
+    void start(int seat) {
+        servers.put(
+                seat,
+                NetworkLauncher.join(
+                        config, seat, ReplicaOptions.DEFAULT.withIdentity(keys.get(seat)), List.of(mount), own -> {
+                            links.put(seat, own);
+                            return tapped;
+                        }));
+    }
+
+    ReplicaServer server(int seat) {
+        return requireNonNull(servers.get(seat));
+    }
+
+    @Override
+    public void close() {
+        faults.close();
+        servers.values().forEach(ReplicaServer::crash);
+    }
+
+    private final class BySender implements Links {
+        private Links of(int seat) {
+            return requireNonNull(links.get(seat));
+        }
+
+        @Override
+        public void send(int from, int to, Topic topic, ByteString message) {
+            of(from).send(from, to, topic, message);
+        }
+
+        /** An envelope is signed, so any link will do. */
+        @Override
+        public void request(int to, ByteString envelope) {
+            of(to == 0 ? 1 : 0).request(to, envelope);
+        }
+
+        @Override
+        public void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
+            of(from).answer(from, reply, client);
+        }
+
+        @Override
+        public void configured(int seat, ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
+            of(seat).configured(seat, chain, peers);
+        }
+    }
+}
