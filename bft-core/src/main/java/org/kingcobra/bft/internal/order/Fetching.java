@@ -148,7 +148,7 @@ final class Fetching {
 
     /**
      * On STATUS, if the peer has made no progress since its last one: repeat what it lacks. A busy peer gets no repeats,
-     * because they would only lengthen its queue.
+     * because they would only lengthen its queue. A peer in an earlier membership cannot use votes, so it gets decisions.
      */
     void onStatus(int from, Message.Status status) {
         if (!state.require(answers.take(from, 1, state.nowMicros), Refusal.OVER_LIMIT)) {
@@ -156,13 +156,16 @@ final class Fetching {
         }
         Message.Status before = latest.put(from, status);
         boolean standsStill = before == null || status.executed() <= before.executed();
+        if (!standsStill) { // What was sent is arriving, so it is not sent again.
+            pushed.computeIfPresent(from, (peer, last) -> new Pushed(last.upTo(), state.nowMicros, last.isPart()));
+        }
         if (status.membership() == state.membership.id()) {
             repeatLeaderChange(from, status);
             if (standsStill) {
                 repeatVotes(from, status);
             }
         }
-        boolean isCatchingUp = standsStill || pushedTo(from).isPart();
+        boolean isCatchingUp = standsStill || pushedTo(from).isPart() || status.membership() < state.membership.id();
         if (state.settings.hasFastFailover() && isCatchingUp && status.executed() < state.instances.stableSequence()) {
             serveLaggard(from, status);
             return;
