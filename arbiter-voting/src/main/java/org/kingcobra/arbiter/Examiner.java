@@ -51,19 +51,17 @@ final class Examiner {
         if (verifier == null || verifier.provesOnlyFromService()) {
             return stated(Optional.of(submitter), item);
         }
-        EvidenceVerifier current =
-                context.configurations().map(verifier::knowing).orElse(verifier);
-        return examined(item, Optional.of(submitter), verify(current, accused, item.content()));
+        return examined(item, Optional.of(submitter), verify(verifier, accused, item.content(), context));
     }
 
     /**
      * Evidence of a service of the group. What it calls a proof is one only if it verifies; otherwise it indicates something, as
      * do all alarms but those of a test that came to its end.
      */
-    Examined fromService(ClientId accused, EvidenceClass claimed, Accusation.Item item) {
+    Examined fromService(ClientId accused, EvidenceClass claimed, Accusation.Item item, Context context) {
         EvidenceVerifier verifier = verifiers.get(item.kind());
         if (verifier != null && claimed == EvidenceClass.PROOF) {
-            Conclusion conclusion = verify(verifier, accused, item.content());
+            Conclusion conclusion = verify(verifier, accused, item.content(), context);
             if (conclusion.finding().isProof()) {
                 return examined(item, Optional.empty(), conclusion);
             }
@@ -72,7 +70,9 @@ final class Examiner {
         return examined(item, Optional.empty(), new Conclusion(finding, Conclusion.NOTHING.subject()));
     }
 
-    private Conclusion verify(EvidenceVerifier verifier, ClientId accused, ByteString content) {
+    private Conclusion verify(EvidenceVerifier mounted, ClientId accused, ByteString content, Context context) {
+        EvidenceVerifier verifier =
+                context.configurations().map(mounted::knowing).orElse(mounted);
         work.spend(SIGNATURE_STEPS * verifier.signaturesMax() + content.size() / ArbiterContext.BYTES_PER_STEP);
         return verifier.verify(accused, content);
     }

@@ -99,7 +99,8 @@ final class Intake {
 
     private void byService(Accusation accusation, Turn turn) {
         List<Examined> examined = accusation.evidence().stream()
-                .map(item -> arbiters.examiner().fromService(accusation.accused(), accusation.evidenceClass(), item))
+                .map(item -> arbiters.examiner()
+                        .fromService(accusation.accused(), accusation.evidenceClass(), item, turn.context()))
                 .toList();
         Optional<Examined> proof = examined.stream().filter(Examined::isProof).findFirst();
         if (proof.isPresent()) {

@@ -82,7 +82,7 @@ final class FaultsCommand implements Callable<Integer> {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "S",
-            defaultValue = "30",
+            defaultValue = "60",
             description = "before the peak is measured; default ${DEFAULT-VALUE}")
     private int warmupSeconds;
 

@@ -37,6 +37,9 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     static final ClientOptions UNDER_FAULTS =
             EchoLoad.PIPELINED.clientOptions().withTimeouts(ClientOptions.DEFAULT.retryMillis(), 180_000);
 
+    /** Each process compiles the code for itself, so they need longer than an embedded group. */
+    private static final int WARMUP_WINDOWS = 15;
+
     private static final double SHARE_OF_PEAK = 0.6;
 
     @Override
@@ -66,6 +69,10 @@ public final class ProcessSection implements Supplier<List<Mount>> {
             List<Entrant> near = entrants("embedded-", embedded::client);
             List<Entrant> far = entrants("tls-", identity -> processes.client(identity, options));
             for (int i = 0; i < near.size(); i++) {
+                stage.report("warming up the four processes");
+                var unusedWindow = far.get(i)
+                        .load()
+                        .run(WARMUP_WINDOWS * stage.scale().pace().windowNanos());
                 rows.addAll(stage.contest(near.get(i), far.get(i)));
             }
             rows.forEach(row -> noteTargets(stage, row));

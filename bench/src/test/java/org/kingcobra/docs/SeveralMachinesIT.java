@@ -71,6 +71,7 @@ class SeveralMachinesIT {
                     .contains(" of 4 ready; "));
             assertTrue(expect(1, folder, "reconfigure --config group/group.yaml remove 3")
                     .contains("the group refused"));
+            changeTheGroup(folder);
             assertTrue(expect(2, folder, "init --dir group").contains("choose another folder"));
             assertTrue(expect(2, folder, "replica --config group/group.yaml --id 4")
                     .contains("[0, 1, 2, 3]"));
@@ -81,6 +82,23 @@ class SeveralMachinesIT {
             assertTrue(background.awaitTermination(2, TimeUnit.MINUTES));
         }
         assertTrue(expect(3, folder, "status --config group/group.yaml").endsWith("0 of 4 ready; the group needs 3\n"));
+    }
+
+    private static void changeTheGroup(Path folder) {
+        String reconfigure = "reconfigure --config group/group.yaml ";
+        String balance = "client --config group/group.yaml --as alice balance";
+        expect(0, folder, reconfigure + "clients listed");
+        expect(0, folder, reconfigure + "permit alice");
+        expect(0, folder, balance);
+        expect(0, folder, reconfigure + "revoke alice");
+        String refusal = expect(1, folder, balance);
+        assertTrue(refusal.contains("CLIENT_NOT_PERMITTED"), refusal);
+        assertTrue(expect(1, folder, reconfigure + "withdraw").contains("no replacement waits"));
+        expect(0, folder, reconfigure + "await 3");
+        expect(0, folder, reconfigure + "key next");
+        expect(0, folder, reconfigure + "replace 3 next");
+        assertTrue(expect(3, folder, "replica --config group/group.yaml --id 3").contains("with its new key"));
+        assertTrue(expect(2, folder, "status --config group").contains("got a folder"));
     }
 
     /** Letter for letter, so it needs the ports 7400 to 7403. */

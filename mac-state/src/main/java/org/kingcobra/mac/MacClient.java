@@ -366,9 +366,10 @@ public final class MacClient {
 
     private static <T> Answer<T> answer(Reply reply, Supplier<T> value) {
         LedgerStatus status = LedgerStatus.of(reply);
+        String cause = status == LedgerStatus.REFUSED_ELSEWHERE ? reply.statusName() + " " : "";
         return new Answer<>(
                 status,
                 status.isDone() ? Optional.of(value.get()) : Optional.empty(),
-                status.isDone() ? "" : reply.text());
+                status.isDone() ? "" : (cause + reply.text()).strip());
     }
 }

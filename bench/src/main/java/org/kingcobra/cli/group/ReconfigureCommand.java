@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -12,6 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
@@ -124,9 +126,9 @@ final class ReconfigureCommand implements Callable<Integer> {
         return perform(GroupAuthority::withdraw);
     }
 
-    @Command(name = "await", description = "Waits until a seat's holder has caught up and votes.")
+    @Command(name = "await", description = "Waits until a seat's holder has caught up and votes, and updates the file.")
     int await(@Parameters(paramLabel = "ID") int id) throws UsageException {
-        return run(authority -> authority.awaitVoting(id));
+        return run(authority -> record(authority, authority.awaitVoting(id)));
     }
 
     @Command(name = "clients", description = "Serves every key (open), or only the permitted ones (listed).")
@@ -158,7 +160,10 @@ final class ReconfigureCommand implements Callable<Integer> {
     /** Refuses an address that is malformed or another replica's. */
     private String free(int id, String address) throws UsageException {
         GroupConfig config = group.load();
-        var unused = GroupFileOptions.checked(() -> config.withAddress(id, Address.parse(address)));
+        Map<Integer, Address> seated = Maps.filterKeys(
+                config.addresses(), seat -> config.chain().newest().holder(seat).isPresent());
+        var unused =
+                GroupFileOptions.checked(() -> config.withAddresses(seated).withAddress(id, Address.parse(address)));
         return address;
     }
 
@@ -182,7 +187,7 @@ final class ReconfigureCommand implements Callable<Integer> {
             warn("the group refused: " + e.getMessage());
             return ExitCode.FOUND_WRONG;
         } catch (IllegalStateException e) {
-            warn(e.getMessage() + "; the change may still take effect");
+            warn(String.valueOf(e.getMessage()));
             return ExitCode.GROUP_FAILED;
         }
     }
@@ -198,11 +203,17 @@ final class ReconfigureCommand implements Callable<Integer> {
                     addresses.put(seat, Address.parse(holder.address()));
                 }
             });
-            config.withAddresses(addresses)
-                    .withChain(authority.chain(config.chain()))
-                    .save(group.file());
-        } catch (GroupStartException | IllegalArgumentException e) {
-            warn("the change is in force, but the file keeps its old addresses and keys: " + e.getMessage());
+            // A replica that was just removed still serves its peers, and may have to start again.
+            config.addresses().forEach((seat, address) -> {
+                if (config.chain().newest().holder(seat).isPresent() && !addresses.containsValue(address)) {
+                    addresses.putIfAbsent(seat, address);
+                }
+            });
+            GroupConfig moved = config.withAddresses(addresses);
+            moved.save(group.file());
+            moved.withChain(authority.chain(config.chain())).save(group.file());
+        } catch (GroupStartException | ClientException | IllegalArgumentException e) {
+            warn("the change is in force, but the file is out of date until 'reconfigure await': " + e.getMessage());
         }
         return changed;
     }

@@ -53,11 +53,22 @@ public final class GroupAuthority {
 
     /**
      * Gives a seat to a key that the group has never used. The seat counts against f until its new holder has caught up.
+     * If too few other voters consent within the timeout, the replacement is withdrawn.
      *
      * @param address empty keeps the seat's address
      */
     public Configuration replace(int seat, ClientId key, String address) {
-        Configuration changed = change(AuthorityCommands.replace(seat, usable(key), address));
+        long number = propose(AuthorityCommands.replace(seat, usable(key), address));
+        Configuration changed;
+        try {
+            changed = awaitBegin(number);
+        } catch (IllegalStateException e) {
+            // Consents grow stale: a voter that gave one may be gone when the last one arrives.
+            if (execute(AuthorityCommands.withdraw()).isDone()) {
+                throw new IllegalStateException("the replacement was withdrawn, because too few other replicas run", e);
+            }
+            throw e;
+        }
         checkState(changed.seatOf(key) == seat, "the replacement of seat %s was withdrawn or undone", seat);
         return changed;
     }
@@ -139,12 +150,22 @@ public final class GroupAuthority {
     }
 
     private Configuration change(ByteString command) {
+        return awaitBegin(propose(command));
+    }
+
+    private long propose(ByteString command) {
         Reply reply = poll(
                 () -> execute(command),
                 answer -> !answer.is(HostStatus.RECONFIGURATION_UNDER_WAY),
                 "the earlier change to end: a replacement that waits can be withdrawn");
-        long number = decode(Codec.LONG, reply);
-        return poll(this::configuration, now -> now.number() >= number, "configuration " + number + " to begin");
+        return decode(Codec.LONG, reply);
+    }
+
+    private Configuration awaitBegin(long number) {
+        return poll(
+                this::configuration,
+                now -> now.number() >= number,
+                "configuration " + number + " to begin, which it may still do");
     }
 
     private Reply execute(ByteString command) {

@@ -168,7 +168,8 @@ final class BootWitness implements AutoCloseable {
                 || isReconfigured
                 || (hasWaited && !isConfirmed && hasGroupRun && confirmations.size() >= quorum)) {
             LOG.warn(
-                    "replica {} has an empty folder, but may have voted before: it fetches the state and rejoins",
+                    "replica {} has an empty folder, but may have voted before: it fetches the state and rejoins."
+                            + " If all folders are lost, make a new group",
                     member.seat());
             Files.deleteIfExists(data.resolve(FirstBoot.TOKEN));
             write(record.toBuilder().setVerdict(Verdict.LATER));
