@@ -5,14 +5,15 @@ export LC_ALL=C.UTF-8
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
-# libraries GROUP:ARTIFACT:VERSION ...: makes $libraries, their class path
+# libraries GROUP:ARTIFACT:VERSION[:CLASSIFIER] ...: makes $libraries, their class path
 libraries() {
     {
         echo '<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>'
         echo '<groupId>finding</groupId><artifactId>finding</artifactId><version>1</version><dependencies>'
         for coordinates in "$@"; do
-            IFS=: read -r group artifact version <<<"$coordinates"
-            echo "<dependency><groupId>$group</groupId><artifactId>$artifact</artifactId><version>$version</version></dependency>"
+            IFS=: read -r group artifact version classifier <<<"$coordinates"
+            echo "<dependency><groupId>$group</groupId><artifactId>$artifact</artifactId><version>$version</version>"
+            echo "<classifier>$classifier</classifier></dependency>"
         done
         echo '</dependencies></project>'
     } >"$folder/pom.xml"

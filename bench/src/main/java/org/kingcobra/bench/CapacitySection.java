@@ -143,7 +143,22 @@ final class CapacitySection {
     }
 
     static long liveHeapBytes() {
-        ManagementFactory.getMemoryMXBean().gc();
+        collect();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    }
+
+    /** Java 17 may skip a collection while a signature is verified (findings/signatures-cancel-a-collection.sh). */
+    private static void collect() {
+        long before = fullCollections();
+        for (int tries = 0; tries < 100 && fullCollections() == before; tries++) {
+            ManagementFactory.getMemoryMXBean().gc();
+        }
+    }
+
+    private static long fullCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> !collector.getName().matches(".*(Young|Copy|Scavenge).*"))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
     }
 }

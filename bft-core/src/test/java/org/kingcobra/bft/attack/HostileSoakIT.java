@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
+import org.kingcobra.bft.internal.runtime.Soak;
 
 /** All attacks of strangers and links in turn, under load. What the process holds must not grow from round to round. */
 class HostileSoakIT {
@@ -29,7 +30,7 @@ class HostileSoakIT {
 
     private record Usage(long heapMiB, long directMiB, long threads, long descriptors) {
         static Usage now() {
-            System.gc();
+            Soak.collect();
             long direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
                     .mapToLong(BufferPoolMXBean::getMemoryUsed)
                     .sum();

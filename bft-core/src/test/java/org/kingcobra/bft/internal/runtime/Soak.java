@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +84,22 @@ public final class Soak {
                 > 1) {
             Thread.sleep(PAUSE_MILLIS);
         }
-        System.gc();
+        collect();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+
+    /** Java 17 may skip a collection while a signature is verified (findings/signatures-cancel-a-collection.sh). */
+    public static void collect() {
+        long before = fullCollections();
+        for (int tries = 0; tries < 100 && fullCollections() == before; tries++) {
+            ManagementFactory.getMemoryMXBean().gc();
+        }
+    }
+
+    private static long fullCollections() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> !collector.getName().matches(".*(Young|Copy|Scavenge).*"))
+                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                .sum();
     }
 }
