@@ -16,7 +16,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.tools.ToolProvider;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,11 +75,12 @@ class GatewayIT {
     }
 
     private static BrokerBridge.Connector broker() throws Exception {
-        return BrokerBridge.amqp(
-                "amqp://127.0.0.1:"
-                        + BROKER.getTransportConnectors().get(0).getConnectUri().getPort(),
-                null,
-                null);
+        return BrokerBridge.amqp(brokerUrl(), null, null);
+    }
+
+    private static String brokerUrl() throws Exception {
+        return "amqp://127.0.0.1:"
+                + BROKER.getTransportConnectors().get(0).getConnectUri().getPort();
     }
 
     private static LineServer server(TextClient client, int connections, int timeoutMillis) throws IOException {
@@ -159,6 +164,39 @@ class GatewayIT {
             }
         }));
         assertEquals(direct, endOf(client -> throughQueue(client, broker(), "ways", SCRIPT)));
+    }
+
+    @Test
+    void theExamplesPublishAndListen(@TempDir Path classes) throws Exception {
+        String count = Boolean.getBoolean("kingcobra.nightly") ? "10000" : "20";
+        runExample(classes, "Publisher", brokerUrl(), count, "mint 1 bob");
+        try (TextGroup group = new TextGroup()) {
+            BrokerBridge bridge = new BrokerBridge(group.as("mint"), broker(), "kingcobraq", 32, System.err::println);
+            try (bridge) {
+                runExample(classes, "Listener", brokerUrl(), count);
+            }
+            assertEquals("OK " + count, group.run("bob", "balance"));
+        }
+    }
+
+    private static void runExample(Path classes, String name, String... arguments) throws Exception {
+        String examples = "../docs/examples/queue/";
+        String[] options = {
+            "-proc:none",
+            "-cp",
+            System.getProperty("java.class.path"),
+            "-d",
+            classes.toString(),
+            examples + "Publisher.java",
+            examples + "Listener.java"
+        };
+        if (!Files.exists(classes.resolve(name + ".class"))) {
+            assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {classes.toUri().toURL()}, GatewayIT.class.getClassLoader())) {
+            loader.loadClass(name).getMethod("main", String[].class).invoke(null, (Object) arguments);
+        }
     }
 
     @Test
