@@ -32,6 +32,8 @@ import org.kingcobra.sim.workload.Workloads;
 
 class DrawnSchedulesTest {
     private static final int SCHEDULES = Boolean.getBoolean("kingcobra.nightly") ? 700 : 300;
+    private static final Set<Mark> BY_AUTHORITY =
+            EnumSet.of(Mark.GREW_AND_SHRANK, Mark.CONVICTED_REPLICA_REPLACED, Mark.REPLACEMENT_WITHDRAWN);
     private static final int RARE_WITHIN = 5_000;
     private static final int COLLUSIONS = Boolean.getBoolean("kingcobra.nightly") ? 20 : 10;
 
@@ -83,7 +85,7 @@ class DrawnSchedulesTest {
         assertEquals(EnumSet.allOf(Behaviour.class), behaviours);
         Marks reconfigured = reconfigure();
         for (Mark mark : Mark.values()) {
-            boolean needsAuthority = mark == Mark.GREW_AND_SHRANK || mark == Mark.CONVICTED_REPLICA_REPLACED;
+            boolean needsAuthority = BY_AUTHORITY.contains(mark);
             assertTrue((needsAuthority ? reconfigured : reached).count(mark) > 0, () -> "never reached: " + mark);
         }
         Collections.sort(faults);
@@ -97,11 +99,11 @@ class DrawnSchedulesTest {
         assertAtLeast(reached, Mark.CRASHED_NEAR_CHECKPOINT, 2);
     }
 
-    /** Groups grow from four to eight and shrink again. At least eight run, and more until one has convicted a replica. */
+    /** Groups grow from four to eight and shrink again. At least eight run, and more until every mark is reached. */
     private static Marks reconfigure() {
         Marks reached = new Marks();
         for (long seed = 0;
-                seed < 8 || (seed < SCHEDULES && reached.count(Mark.CONVICTED_REPLICA_REPLACED) == 0);
+                seed < 8 || (seed < SCHEDULES && BY_AUTHORITY.stream().anyMatch(mark -> reached.count(mark) == 0));
                 seed++) {
             String replay =
                     Simulation.reconfiguring(Simulation.generate(seed, 8), 4).toString();

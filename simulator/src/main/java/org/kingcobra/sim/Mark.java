@@ -32,6 +32,7 @@ public enum Mark {
     /** The authority has added all spare seats and removed as many. */
     GREW_AND_SHRANK,
     CONVICTED_REPLICA_REPLACED,
+    REPLACEMENT_WITHDRAWN,
     /** Since f+1 replicas had told their clocks. */
     TIME_AGREED,
     EVIDENCE_OF_EQUIVOCATION,

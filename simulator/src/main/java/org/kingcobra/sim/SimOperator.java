@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check;
@@ -132,20 +133,48 @@ final class SimOperator implements Observer {
     private void command(String what, ByteString payload, Predicate<Configuration> isDone) {
         steps.add(new Step(what, host -> {
             boolean hasEnded = isDone.test(host.configurations().newest());
-            if (!hasEnded && (sent.isEmpty() || looks % LOOKS_PER_REPEAT == 0)) {
+            if (!hasEnded && !isProposed(host) && (sent.isEmpty() || looks % LOOKS_PER_REPEAT == 0)) {
                 submit(payload, host);
             }
             return hasEnded;
         }));
     }
 
+    private static boolean isProposed(ReplicaHost host) {
+        return host.configurations().newest().seats().values().stream()
+                .anyMatch(holder -> host.toEndorse(holder.key()).isPresent());
+    }
+
+    /** The withdrawal races the consents. If it wins, another change takes the number of the replacement. */
+    private void proposeAndWithdraw(int seat, ClientId key) {
+        Predicate<ReplicaHost> isReplaced =
+                host -> host.configurations().newest().seatOf(key) == seat;
+        steps.add(new Step("the earlier change to end", host -> !isProposed(host)));
+        steps.add(new Step("a replacement to be proposed", host -> {
+            boolean hasEnded = isProposed(host) || isReplaced.test(host);
+            if (!hasEnded) {
+                submit(AuthorityCommands.replace(seat, key, ""), host);
+            }
+            return hasEnded;
+        }));
+        steps.add(new Step("a withdrawal", host -> {
+            if (host.proposalLacksConsent()) {
+                submit(AuthorityCommands.withdraw(), host);
+            } else if (sent.isPresent() && !isProposed(host) && !isReplaced.test(host)) {
+                group.reach(Mark.REPLACEMENT_WITHDRAWN);
+            }
+            return !host.proposalLacksConsent();
+        }));
+        command(
+                "seat " + seat + " to move instead",
+                AuthorityCommands.move(seat, "instead:1"),
+                now -> now.seatOf(key) == seat
+                        || now.holder(seat).orElseThrow().address().equals("instead:1"));
+    }
+
     /** It shares the first client's machine. A spent command may have been refused, so it is signed anew. */
     private void submit(ByteString payload, ReplicaHost host) {
         int node = group.seats();
-        if (host.configurations().newest().seats().values().stream()
-                .anyMatch(holder -> host.toEndorse(holder.key()).isPresent())) {
-            return;
-        }
         if (sent.isEmpty() || host.isSpent(sent.get())) {
             Identity authority = group.parties().authority();
             operation = Math.max(operation + 1, host.firstFreeOperation(authority.id()));
@@ -208,6 +237,9 @@ final class SimOperator implements Observer {
         }
         Identity next = group.parties().newReplicaKey();
         group.setReplacing(seat, true);
+        if (random.below(2) == 0) {
+            proposeAndWithdraw(seat, next.id());
+        }
         command(
                 "seat " + seat + " to get a new key",
                 AuthorityCommands.replace(seat, next.id(), ""),

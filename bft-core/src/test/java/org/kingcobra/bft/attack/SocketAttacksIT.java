@@ -22,6 +22,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,8 +39,10 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.net.TlsCredential;
 import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
@@ -48,6 +51,7 @@ import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.runtime.Chronicle;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
@@ -269,6 +273,59 @@ class SocketAttacksIT {
         });
         group.crash(2);
         group.work();
+    }
+
+    /** The line is truly signed, so only the missing quorum keeps it from the history. */
+    @Test
+    void oneKeyDecidesNothingAndMovesNoRegency() throws IOException {
+        Slot regency = regency(0);
+        Slot far = new Slot(regency.membership(), regency.regency() + 1_000_000, 0);
+        Membership keys = new Membership(group.id(), 0, group.config.genesis().replicas(), Ed25519.fastest());
+        Batch batch =
+                Batch.of(List.of(attacks.envelope(Identities.generate(), 1, List.of(Chronicle.line("undecided")))));
+        try (Intruder thief = Intruder.as(group, 0, group.key(1), Lane.ORDER_LANE)) {
+            long executed = group.replica(0).status().sequence();
+            for (long sequence = executed + 1; sequence <= executed + 8; sequence++) {
+                Slot slot = far.at(sequence);
+                ByteString own = keys.sign(1, group.key(1), SignedKind.ACCEPT, slot, batch.digest())
+                        .signature();
+                thief.send(new Message.Decided(
+                        new Certificate(
+                                SignedKind.ACCEPT, slot, batch.digest(), new TreeMap<>(Map.of(1, own, 2, own, 3, own))),
+                        batch));
+            }
+            thief.send(new Message.Status(far.membership(), far.regency(), true, far.regency(), 1L << 50, 1L << 50));
+            thief.send(new Message.Suspect(far.membership(), far.regency()));
+            group.work();
+        }
+        assertTrue(regency(0).regency() < far.regency());
+    }
+
+    @Test
+    void impossibleOperationNumbersExecuteNothing() throws IOException {
+        Identity sender = Identities.generate();
+        for (int seat = 0; seat < AttackedGroup.REPLICAS; seat++) {
+            try (Intruder link = Intruder.as(group, seat, sender, Lane.CLIENT_LANE)) {
+                for (long number : List.of(0L, -1L, Long.MAX_VALUE / 2, Long.MAX_VALUE)) {
+                    link.send(
+                            FrameKind.REQUEST, attacks.envelope(sender, number, List.of(Chronicle.line("impossible"))));
+                }
+                assertTrue(link.isServed());
+            }
+        }
+    }
+
+    @Test
+    void junkForTheHostIsRefusedByAllAlike() {
+        for (ByteString junk : List.of(
+                ByteString.EMPTY,
+                ByteString.copyFromUtf8("junk"),
+                AuthorityCommands.remove(0, true),
+                AuthorityCommands.withdraw(),
+                HostCommands.endorse(Digest.ZERO.bytes()),
+                HostCommands.clockReading(Long.MAX_VALUE))) {
+            assertFalse(group.client.execute(HostCommands.TAG, junk).effective());
+        }
     }
 
     /** A replica sends its STATUS on each new link. */
