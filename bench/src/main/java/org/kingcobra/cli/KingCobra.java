@@ -1,5 +1,6 @@
 package org.kingcobra.cli;
 
+import com.google.common.collect.Streams;
 import com.google.common.primitives.Longs;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,7 @@ public final class KingCobra {
 
     static int run(Iterable<CommandProvider> commands, PrintWriter out, PrintWriter err, String... arguments) {
         CommandLine line = new CommandLine(new KingCobra());
-        commands.forEach(provider -> line.addSubcommand(provider.command()));
+        needed(commands, arguments).forEach(line::addSubcommand);
         failWithGroupFailed(line);
         return line.registerConverter(int.class, KingCobra::smallNumber)
                 .registerConverter(Integer.class, KingCobra::smallNumber)
@@ -74,6 +75,19 @@ public final class KingCobra {
                 .setParameterExceptionHandler(KingCobra::explainUsage)
                 .setExecutionExceptionHandler(KingCobra::explainFailure)
                 .execute(arguments);
+    }
+
+    /** The subcommand that is named, or else all. Reading the options of all takes a tenth of a replica's start. */
+    private static List<Object> needed(Iterable<CommandProvider> commands, String... arguments) {
+        List<Object> all =
+                Streams.stream(commands).map(CommandProvider::command).toList();
+        for (Object command : all) {
+            Command declared = command.getClass().getAnnotation(Command.class);
+            if (declared != null && arguments.length > 0 && declared.name().equals(arguments[0])) {
+                return List.of(command);
+            }
+        }
+        return all;
     }
 
     private static int smallNumber(String text) {
