@@ -2,12 +2,10 @@ package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.mac.ledger.KeyNumbers;
 import org.kingcobra.mac.wire.BalanceQuery;
 import org.kingcobra.mac.wire.EscrowName;
 import org.kingcobra.mac.wire.Hold;
@@ -25,10 +23,6 @@ import org.kingcobra.mac.wire.Transfer;
 
 /** The payloads of the ledger's commands; {@link MacClient} sends them for you. */
 public final class LedgerCommands {
-    // as varints
-    private static final int INT_BYTES_MAX = 5;
-    private static final int LONG_BYTES_MAX = 10;
-
     private LedgerCommands() {}
 
     /**
@@ -52,62 +46,12 @@ public final class LedgerCommands {
 
     /** All spends or none. */
     public static ByteString transfer(List<Spend> spends) {
-        return columns(LedgerCommand.TRANSFER_FIELD_NUMBER, spends, ByteString.EMPTY);
+        return TransferColumns.of(spends).allOrNothing();
     }
 
-    /** Each spend for itself. */
+    /** Each spend for itself. {@link TransferColumns} builds the same faster. */
     public static ByteString transferBatch(List<Spend> spends) {
-        return columns(LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER, spends, ByteString.EMPTY);
-    }
-
-    /** The bytes that the generated code would write, in one pass and without a list that grows. */
-    private static ByteString columns(int command, List<Spend> spends, ByteString lastFields) {
-        KeyNumbers numbers = new KeyNumbers();
-        Transfer.Builder table = Transfer.newBuilder();
-        byte[] coins = new byte[Math.multiplyExact(LONG_BYTES_MAX, spends.size())];
-        byte[] hops = new byte[INT_BYTES_MAX * spends.size()];
-        byte[] receivers = new byte[INT_BYTES_MAX * spends.size()];
-        int coinsEnd = 0;
-        int hopsEnd = 0;
-        int receiversEnd = 0;
-        for (Spend spend : spends) {
-            int number = numbers.get(spend.receiver());
-            if (number == 0) {
-                number = numbers.add(spend.receiver());
-                table.addReceiverTable(spend.receiver().key());
-            }
-            coinsEnd = putVarint(coins, coinsEnd, spend.coin().serial());
-            hopsEnd = putVarint(hops, hopsEnd, spend.hop());
-            receiversEnd = putVarint(receivers, receiversEnd, number - 1);
-        }
-        boolean isOneForAll = table.getReceiverTableCount() == 1;
-        ByteString body = packed(Transfer.COINS_FIELD_NUMBER, coins, coinsEnd)
-                .concat(packed(Transfer.HOPS_FIELD_NUMBER, hops, hopsEnd))
-                .concat(packed(Transfer.RECEIVERS_FIELD_NUMBER, receivers, isOneForAll ? 1 : receiversEnd))
-                .concat(table.build().toByteString())
-                .concat(lastFields);
-        return UnsafeByteOperations.unsafeWrap(field(command, body).toByteArray());
-    }
-
-    private static ByteString packed(int field, byte[] varints, int end) {
-        return end == 0 ? ByteString.EMPTY : field(field, UnsafeByteOperations.unsafeWrap(varints, 0, end));
-    }
-
-    private static ByteString field(int number, ByteString content) {
-        byte[] head = new byte[2 * INT_BYTES_MAX];
-        int end = putVarint(head, putVarint(head, 0, SpendColumns.tag(number)), content.size());
-        return UnsafeByteOperations.unsafeWrap(head, 0, end).concat(content);
-    }
-
-    private static int putVarint(byte[] to, int start, long number) {
-        int at = start;
-        long rest = number;
-        while (rest >>> 7 != 0) {
-            to[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        to[at] = (byte) rest;
-        return at + 1;
+        return TransferColumns.of(spends).each();
     }
 
     /** What a payment that was made here spends. */
@@ -129,10 +73,13 @@ public final class LedgerCommands {
 
     /** Puts coins into escrow for a payee; the spends must all name them. */
     public static ByteString hold(List<Spend> spends, long deadlineMicros) {
-        return columns(
-                LedgerCommand.HOLD_FIELD_NUMBER,
-                spends,
-                Hold.newBuilder().setDeadlineMicros(deadlineMicros).build().toByteString());
+        return TransferColumns.of(spends)
+                .command(
+                        LedgerCommand.HOLD_FIELD_NUMBER,
+                        Hold.newBuilder()
+                                .setDeadlineMicros(deadlineMicros)
+                                .build()
+                                .toByteString());
     }
 
     public static ByteString release(EscrowId id) {

@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.primitives.ImmutableLongArray;
+import com.google.common.primitives.Longs;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
@@ -122,7 +122,7 @@ public record LedgerConfiguration(
         return new LedgerConfiguration(mint, supplyCap, denominations, budget, work);
     }
 
-    ImmutableLongArray values() {
-        return ImmutableLongArray.copyOf(denominations);
+    long[] values() {
+        return Longs.toArray(denominations);
     }
 }

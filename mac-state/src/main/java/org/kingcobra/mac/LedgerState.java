@@ -1,7 +1,6 @@
 package org.kingcobra.mac;
 
 import com.google.common.math.LongMath;
-import com.google.common.primitives.ImmutableLongArray;
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
@@ -28,7 +27,7 @@ final class LedgerState {
     final Participants participants;
     final Books books;
     final WorkMeter work;
-    private final ImmutableLongArray denominations;
+    private final long[] denominations;
     private final Journal journal;
     /** Agreed time at which the period ends in which moves are counted. */
     private final ReplicatedCell<Long> periodEnds;
@@ -72,6 +71,18 @@ final class LedgerState {
                 <= configuration.budget().coinMoves();
     }
 
+    /** How many coins at the start of a run may move in this period, to participants that have a number. */
+    int mayMove(CoinRun run, int count) {
+        long firstHop = periodHop.get();
+        int movesMax = configuration.budget().coinMoves();
+        for (int i = 0; i < count; i++) {
+            if (Coins.movesSince(run.newest(i), firstHop) >= movesMax) {
+                return i;
+            }
+        }
+        return count;
+    }
+
     private int movesSoFar(long newest) {
         return Coins.movesSince(newest, periodHop.get());
     }
@@ -81,11 +92,11 @@ final class LedgerState {
     }
 
     long value(int serial) {
-        return denominations.get(coins.denomination(serial));
+        return denominations[coins.denomination(serial)];
     }
 
     long value(CoinRun run, int i) {
-        return denominations.get(run.denomination(i));
+        return denominations[run.denomination(i)];
     }
 
     /** How often the coin has moved. */

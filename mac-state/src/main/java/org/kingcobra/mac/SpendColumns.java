@@ -48,6 +48,9 @@ final class SpendColumns {
 
     private long deadlineMicros;
 
+    /** The command at hand. Columns are decoded from here, a word at a time. */
+    private byte[] bytes = {};
+
     static int tag(int field) {
         return field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     }
@@ -83,8 +86,12 @@ final class SpendColumns {
      */
     void read(ByteString message, Shape shape) throws InvalidProtocolBufferException {
         clear();
+        if (bytes.length < message.size()) {
+            bytes = new byte[message.size() + message.size() / 4];
+        }
+        message.copyTo(bytes, 0);
         try {
-            CodedInputStream in = message.newCodedInput();
+            CodedInputStream in = CodedInputStream.newInstance(bytes, 0, message.size());
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 readField(tag, in);
             }
@@ -120,11 +127,11 @@ final class SpendColumns {
 
     private void readField(int tag, CodedInputStream in) throws IOException {
         if (tag == COINS) {
-            coins.read(in);
+            coins.read(in, bytes);
         } else if (tag == HOPS) {
-            hops.readSmall(in);
+            hops.readSmall(in, bytes);
         } else if (tag == RECEIVERS) {
-            receivers.readSmall(in);
+            receivers.readSmall(in, bytes);
         } else if (tag == TABLE) {
             ByteString key = in.readBytes();
             expect(key.size() == ClientId.BYTES, "receivers of 32 bytes");
@@ -160,31 +167,36 @@ final class SpendColumns {
         }
 
         /** Numbers of 32 bits that are not negative. */
-        void readSmall(CodedInputStream in) throws IOException {
-            if ((int) read(in) < 0) {
+        void readSmall(CodedInputStream in, byte[] bytes) throws IOException {
+            if ((int) read(in, bytes) < 0) {
                 throw new MalformedCommandException(name + " below 2^31");
             }
         }
 
-        /** Reads leading numbers below 2^28 from whole words, without a branch on their length. Returns the bytes read. */
-        private int readShort(byte[] bytes) {
+        /**
+         * Reads leading numbers below 2^28 from whole words, without a branch on their length. Where a word begins depends
+         * on the one before, so each word gives at least two numbers. Returns where it stopped.
+         */
+        private int readShort(byte[] bytes, int start, int end) {
             long[] to = elements;
             int count = size;
-            int at = 0;
-            while (at <= bytes.length - Long.BYTES && count <= to.length - Long.BYTES) {
+            int at = start;
+            while (at <= end - Long.BYTES && count <= to.length - Long.BYTES) {
                 long word = (long) WORD.get(bytes, at);
-                int bits = Long.numberOfTrailingZeros(~word & CONTINUATION_BITS) + 1;
-                if ((word & CONTINUATION_BITS) == 0) {
+                long lastBytes = ~word & CONTINUATION_BITS;
+                int firstBits = Long.numberOfTrailingZeros(lastBytes) + 1;
+                int bothBits = Long.numberOfTrailingZeros(lastBytes & (lastBytes - 1)) + 1;
+                if (lastBytes == CONTINUATION_BITS) {
                     for (int i = 0; i < Long.BYTES; i++) {
                         to[count + i] = (word >>> (i * Byte.SIZE)) & 0x7F;
                     }
                     count += Long.BYTES;
                     at += Long.BYTES;
-                } else if (bits <= SHORT_BITS) {
-                    long own = word & ((1L << bits) - 1);
-                    long halves = (own & 0x007F_007F) | ((own & 0x7F00_7F00) >>> 1);
-                    to[count++] = (halves & 0x3FFF) | ((halves >>> 16) << 14);
-                    at += bits >>> 3;
+                } else if (firstBits <= SHORT_BITS && bothBits - firstBits <= SHORT_BITS && bothBits <= Long.SIZE) {
+                    to[count] = shortNumber(word, firstBits);
+                    to[count + 1] = shortNumber(word >>> firstBits, bothBits - firstBits);
+                    count += 2;
+                    at += bothBits >>> 3;
                 } else {
                     break;
                 }
@@ -193,19 +205,32 @@ final class SpendColumns {
             return at;
         }
 
-        /** Returns the OR of the numbers, which may omit those below 2^28. */
-        long read(CodedInputStream in) throws IOException {
-            byte[] bytes = in.readByteArray();
-            expect(bytes.length == 0 || bytes[bytes.length - 1] >= 0, "whole numbers");
-            int most = Math.min(COINS_MAX, size + bytes.length);
+        /** The varint in the lowest so many bits. */
+        private static long shortNumber(long word, int bits) {
+            long own = word & ((1L << bits) - 1);
+            long halves = (own & 0x007F_007F) | ((own & 0x7F00_7F00) >>> 1);
+            return (halves & 0x3FFF) | ((halves >>> 16) << 14);
+        }
+
+        /**
+         * Returns the OR of the numbers, which may omit those below 2^28.
+         *
+         * @param bytes that the stream reads, from their start
+         */
+        long read(CodedInputStream in, byte[] bytes) throws IOException {
+            int length = in.readRawVarint32();
+            in.skipRawBytes(length);
+            int end = in.getTotalBytesRead();
+            expect(length == 0 || bytes[end - 1] >= 0, "whole numbers");
+            int most = Math.min(COINS_MAX, size + length);
             if (most > elements.length) {
                 elements = Arrays.copyOf(elements, Math.min(COINS_MAX, 2 * most));
             }
-            int at = readShort(bytes);
+            int at = readShort(bytes, end - length, end);
             long[] to = elements;
             long all = 0;
             int count = size;
-            while (at < bytes.length && count < to.length) {
+            while (at < end && count < to.length) {
                 int next = bytes[at++];
                 long number = next & 0x7F;
                 for (int shift = 7; next < 0; shift += 7) {
@@ -216,7 +241,7 @@ final class SpendColumns {
                 to[count++] = number;
                 all |= number;
             }
-            if (at < bytes.length) {
+            if (at < end) {
                 throw new MalformedCommandException("at most " + COINS_MAX + " " + name);
             }
             size = count;

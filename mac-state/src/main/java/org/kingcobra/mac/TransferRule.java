@@ -56,15 +56,15 @@ class TransferRule {
      * @param from the run's place in the columns
      */
     int allowed(int signer, CoinRun run, int count, SpendColumns columns, int from) {
-        for (int i = 0; i < count; i++) {
-            long newest = run.newest(i);
+        int movable = state.mayMove(run, count);
+        for (int i = 0; i < movable; i++) {
             int position = run.position(i);
             boolean isHeld = columns.hop(from + i) == position && run.holder(i) == signer && run.isFree(i);
-            if (!isHeld || position >= Hop.POSITION_MAX || !state.mayMove(newest, false)) {
+            if (!isHeld || position >= Hop.POSITION_MAX) {
                 return i;
             }
         }
-        return count;
+        return movable;
     }
 
     private LedgerStatus checkLocked(int coin, int position) {

@@ -2,17 +2,13 @@ package org.kingcobra.bench.ledger;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
-import java.util.AbstractList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.LedgerCommands;
-import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.TransferColumns;
 
 /** Draws each coin at random from its holder's purse, and a random receiver. A transfer is one {@code long}. */
 public final class RandomTransfers {
@@ -60,18 +56,17 @@ public final class RandomTransfers {
     }
 
     public static ByteString command(long[] transfers, ClientId[] ids) {
-        List<Spend> spends = new AbstractList<>() {
-            @Override
-            public Spend get(int i) {
-                return new Spend(new CoinId(coin(transfers[i])), hop(transfers[i]), ids[receiver(transfers[i])]);
+        TransferColumns columns = new TransferColumns(transfers.length);
+        int[] numbers = new int[ids.length];
+        Arrays.fill(numbers, -1);
+        for (long transfer : transfers) {
+            int person = receiver(transfer);
+            if (numbers[person] < 0) {
+                numbers[person] = columns.receiver(ids[person]);
             }
-
-            @Override
-            public int size() {
-                return transfers.length;
-            }
-        };
-        return transfers.length == 1 ? LedgerCommands.transfer(spends) : LedgerCommands.transferBatch(spends);
+            columns.add(coin(transfer), hop(transfer), numbers[person]);
+        }
+        return transfers.length == 1 ? columns.allOrNothing() : columns.each();
     }
 
     /** The heap that the purses themselves take. */

@@ -5,9 +5,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /** What is done with byte strings on the hot path, without the copies and iterators of their own methods. */
 public final class ByteStrings {
+    /** Up to this size, copying bytes costs less than visiting them in place. */
+    static final int COPIED_BYTES_MAX = 256;
+
     /** Takes bytes in order and keeps none of the arrays that it is shown, nor changes them. */
     public interface Sink {
         void take(byte[] array, int offset, int length);
@@ -22,6 +27,27 @@ public final class ByteStrings {
         } catch (IOException e) {
             throw new IllegalStateException("expected a sink that does not fail", e);
         }
+    }
+
+    /** Computes something from bytes, and neither keeps nor changes the array. */
+    public interface Reader<T> {
+        T read(byte[] array, int offset, int length);
+    }
+
+    /** Gives a reader all bytes in one piece. Many bytes that lie in one array are not copied. */
+    public static <T> T view(ByteString bytes, Reader<T> reader) {
+        if (bytes.size() > COPIED_BYTES_MAX) {
+            List<T> whole = new ArrayList<>(1);
+            feed(bytes, (array, offset, length) -> {
+                if (length == bytes.size()) {
+                    whole.add(reader.read(array, offset, length));
+                }
+            });
+            if (!whole.isEmpty()) {
+                return whole.get(0);
+            }
+        }
+        return reader.read(bytes.toByteArray(), 0, bytes.size());
     }
 
     /** By unsigned bytes; where one begins like the other, the shorter is the lower. */

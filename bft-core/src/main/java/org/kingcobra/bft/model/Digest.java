@@ -18,9 +18,6 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
     public static final int BYTES = 32;
     public static final Digest ZERO = new Digest(ByteString.copyFrom(new byte[BYTES]));
 
-    /** Up to this size, copying a piece costs less than visiting it in place. */
-    private static final int COPIED_BYTES_MAX = 256;
-
     public Digest {
         checkArgument(bytes.size() == BYTES, "expected a SHA-256 of %s bytes, got %s", BYTES, bytes.size());
     }
@@ -32,7 +29,7 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
     }
 
     private static void feed(ByteString piece, MessageDigest sha256) {
-        if (piece.size() <= COPIED_BYTES_MAX) {
+        if (piece.size() <= ByteStrings.COPIED_BYTES_MAX) {
             sha256.update(piece.toByteArray());
         } else {
             ByteStrings.feed(piece, sha256::update);

@@ -164,7 +164,7 @@ public final class Archive {
 
     void put(Tile tile) {
         var unused = access(tile.root(), () -> {
-            store.put(tile.root(), tile.toFile());
+            store.putCopy(tile.root(), tile.fileView());
             return tile;
         });
     }

@@ -10,6 +10,11 @@ public interface ArchiveStore {
     /** Adds a file, which can be read at once. */
     void put(Digest root, ByteString file);
 
+    /** As {@link #put}, for bytes that may change after the call. */
+    default void putCopy(Digest root, ByteString view) {
+        put(root, UnsafeByteOperations.unsafeWrap(view.toByteArray()));
+    }
+
     /** At most {@code length} bytes from an offset. Fewer where the file ends, and none if it is missing. */
     ByteString read(Digest root, int offset, int length);
 
@@ -33,6 +38,11 @@ public interface ArchiveStore {
         @Override
         public void put(Digest root, ByteString file) {
             files.computeIfAbsent(root, unused -> copy(file));
+        }
+
+        @Override
+        public void putCopy(Digest root, ByteString view) {
+            put(root, view);
         }
 
         private ByteString copy(ByteString file) {

@@ -84,9 +84,9 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     /** To be called before the first so many pairs change. Pair i is elements 2i and 2i + 1. */
     final void changingPairs(int[] pairs, int count, long[] elements) {
         int at = reserve(2 * count);
-        checkPairs(pairs, count);
+        int all = size / 2;
         for (int i = 0; i < count; i++) {
-            int index = 2 * pairs[i];
+            int index = 2 * Objects.checkIndex(pairs[i], all);
             overwrittenIndexes[at + 2 * i] = index;
             overwrittenIndexes[at + 2 * i + 1] = index + 1;
             overwrittenValues[at + 2 * i] = elements[index];
@@ -94,13 +94,6 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
         }
         overwrittenSize += 2 * count;
         pages.overwriting(overwrittenIndexes, overwrittenValues, at, overwrittenSize);
-    }
-
-    final void checkPairs(int[] pairs, int count) {
-        int all = size / 2;
-        for (int i = 0; i < count; i++) {
-            Objects.checkIndex(pairs[i], all);
-        }
     }
 
     private int reserve(int writes) {

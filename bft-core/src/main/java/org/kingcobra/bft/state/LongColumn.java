@@ -2,6 +2,7 @@ package org.kingcobra.bft.state;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Numbers in a dense array that only grows; elements not yet set are 0. Digested page by page, only where changed. */
 public final class LongColumn extends Column {
@@ -30,9 +31,9 @@ public final class LongColumn extends Column {
      * single reads, because the cache misses overlap.
      */
     public void getPairs(int[] pairs, int count, long[] firsts, long[] seconds) {
-        checkPairs(pairs, count);
+        int all = size() / 2;
         for (int i = 0; i < count; i++) {
-            firsts[i] = elements[2 * pairs[i]];
+            firsts[i] = elements[2 * Objects.checkIndex(pairs[i], all)];
         }
         for (int i = 0; i < count; i++) {
             seconds[i] = elements[2 * pairs[i] + 1];

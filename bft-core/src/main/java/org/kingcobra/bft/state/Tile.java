@@ -152,14 +152,19 @@ final class Tile {
         return offsets[size] > 0;
     }
 
-    ByteString toFile() {
-        ByteBuffer file = ByteBuffer.allocate(holdsBlocks() ? blocksAt(height) + offsets[size] : offsetsAt(height));
-        file.putInt(file.capacity()).put((byte) (holdsBlocks() ? 1 : 0)).put(nodes, 0, nodeAt(height + 1, 0));
-        if (holdsBlocks()) {
-            file.asIntBuffer().put(offsets);
-            file.put(blocksAt(height), blocks, 0, offsets[size]);
+    /** Its file, as a view of this tile's arrays. It is valid until the tile changes. */
+    ByteString fileView() {
+        int bytes = holdsBlocks() ? blocksAt(height) + offsets[size] : offsetsAt(height);
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putInt(bytes).put((byte) (holdsBlocks() ? 1 : 0));
+        ByteString tree = UnsafeByteOperations.unsafeWrap(header.array())
+                .concat(UnsafeByteOperations.unsafeWrap(nodes, 0, nodeAt(height + 1, 0)));
+        if (!holdsBlocks()) {
+            return tree;
         }
-        return UnsafeByteOperations.unsafeWrap(file.array());
+        ByteBuffer index = ByteBuffer.allocate(blocksAt(height) - offsetsAt(height));
+        index.asIntBuffer().put(offsets);
+        return tree.concat(UnsafeByteOperations.unsafeWrap(index.array()))
+                .concat(UnsafeByteOperations.unsafeWrap(blocks, 0, offsets[size]));
     }
 
     /** The full tile with this root; empty if any byte of the file differs from that tile's. */
@@ -176,7 +181,7 @@ final class Tile {
             }
         }
         boolean isIntact =
-                tile.isFull() && tile.root().equals(root) && tile.toFile().equals(file);
+                tile.isFull() && tile.root().equals(root) && tile.fileView().equals(file);
         return isIntact ? Optional.of(tile) : Optional.empty();
     }
 

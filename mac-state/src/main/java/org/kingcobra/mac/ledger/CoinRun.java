@@ -11,7 +11,8 @@ public final class CoinRun {
     /** Few enough to stay in the cache between reading and writing. */
     public static final int COINS_MAX = 128;
 
-    private static final int SEEN_BITS = 13;
+    private static final int SEEN_BITS = 15;
+    private static final int WORD_SHIFT = 6;
     private static final int SCATTER = 0x9E3779B9;
 
     /** Serial numbers minus 1. */
@@ -35,11 +36,11 @@ public final class CoinRun {
         Arrays.fill(seen, 0);
         for (int i = 0; i < count; i++) {
             int bit = (indexes[i] * SCATTER) >>> (Integer.SIZE - SEEN_BITS);
-            long word = seen[bit / Long.SIZE];
+            long word = seen[bit >>> WORD_SHIFT];
             if ((word >>> bit & 1) != 0 && Ints.indexOf(indexes, indexes[i]) < i) {
                 return i;
             }
-            seen[bit / Long.SIZE] = word | 1L << bit;
+            seen[bit >>> WORD_SHIFT] = word | 1L << bit;
         }
         return count;
     }

@@ -2,7 +2,6 @@ package org.kingcobra.mac.ledger;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 import org.kingcobra.bft.model.Digest;
@@ -38,10 +37,15 @@ public final class HopHistory {
     private static final int ARCHIVE_STEPS = 512;
 
     private final RecordLog log;
+
+    /** The hops of a run. They share their stamp, so its columns have one element. */
     private final int[][] columns = new int[FIELDS][CoinRun.COINS_MAX];
 
     public HopHistory(StateSpace state) {
         log = state.add(COLLECTION, new RecordLog(state.journal(), MerkleLog.archived(state.journal()), FIELDS));
+        columns[SEQUENCE] = new int[1];
+        columns[SEQUENCE + 1] = new int[1];
+        columns[COMMAND] = new int[1];
     }
 
     public long size() {
@@ -70,28 +74,20 @@ public final class HopHistory {
 
     /** Appends a hop for each of the first so many transfers of a run, and returns the number of the first. */
     public long appendAll(CoinRun run, int count, Stamp stamp, int firstElement) {
-        System.arraycopy(run.receivers, 0, columns[RECEIVER], 0, count);
-        fill(columns[SEQUENCE], high(stamp.sequence()));
-        fill(columns[SEQUENCE + 1], (int) stamp.sequence());
-        fill(columns[COMMAND], stamp.command());
+        columns[RECEIVER] = run.receivers;
+        columns[SEQUENCE][0] = high(stamp.sequence());
+        columns[SEQUENCE + 1][0] = (int) stamp.sequence();
+        columns[COMMAND][0] = stamp.command();
         int kind = HopKind.TRANSFERRED.code() << KIND_SHIFT;
         for (int i = 0; i < count; i++) {
+            long previous = Coins.hop(run.newest[i]);
             columns[SERIAL][i] = run.indexes[i] + 1;
             columns[ELEMENT][i] = firstElement + i;
-            columns[KIND_AND_POSITION][i] = kind | (run.position(i) + 1);
-        }
-        for (int i = 0; i < count; i++) {
-            long previous = Coins.hop(run.newest[i]);
             columns[PREVIOUS][i] = high(previous);
             columns[PREVIOUS + 1][i] = (int) previous;
+            columns[KIND_AND_POSITION][i] = kind | (run.position(i) + 1);
         }
         return log.appendAll(columns, count) + 1;
-    }
-
-    private static void fill(int[] constant, int value) {
-        if (constant[0] != value) {
-            Arrays.fill(constant, value);
-        }
     }
 
     private static int high(long number) {

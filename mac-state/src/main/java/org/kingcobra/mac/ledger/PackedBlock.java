@@ -3,7 +3,6 @@ package org.kingcobra.mac.ledger;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 
 /**
  * The form in which a block of records is kept and hashed. Neighbouring hops share most of their bytes, which are stored
@@ -30,22 +29,32 @@ final class PackedBlock {
         return 1 + fields * (1 + RecordLog.BLOCK_RECORDS * Integer.BYTES);
     }
 
-    /** Packs at least one record from an index on, and returns the length of the block. */
+    /**
+     * Packs at least one record from an index on, and returns the length of the block.
+     *
+     * @param columns one with a single element has that value in all records
+     */
     static int pack(int[][] columns, int from, int records, byte[] to) {
         to[0] = (byte) records;
         int at = 1;
         for (int[] column : columns) {
-            at = packColumn(column, from, from + records, to, at);
+            at = column.length == 1
+                    ? packFirst(column[0], 0, to, at)
+                    : packColumn(column, from, from + records, to, at);
         }
         return at;
+    }
+
+    private static int packFirst(int first, int shape, byte[] to, int start) {
+        to[start] = (byte) (width(first) << 4 | shape);
+        INT.set(to, start + 1, first);
+        return start + 1 + width(first);
     }
 
     private static int packColumn(int[] values, int from, int end, byte[] to, int start) {
         int first = values[from];
         int shape = shape(values, from, end);
-        to[start] = (byte) (width(first) << 4 | shape);
-        INT.set(to, start + 1, first);
-        int at = start + 1 + width(first);
+        int at = packFirst(first, shape, to, start);
         int width = shape & WIDTH_MASK;
         if (width > 0) {
             for (int i = from + 1; i < end; i++) {
@@ -59,14 +68,16 @@ final class PackedBlock {
     private static int shape(int[] values, int from, int end) {
         int first = values[from];
         int span = values[end - 1] - first;
-        if (span == 0 && Arrays.equals(values, from, end - 1, values, from + 1, end)) {
-            return 0;
-        }
-        if (span == end - 1 - from && countsUp(values, from, end)) {
+        if (span != 0 && span == end - 1 - from && countsUp(values, from, end)) {
             return COUNTING;
         }
         int differing = 0;
-        for (int i = from; i < end; i++) {
+        int i = from;
+        for (; i + 3 < end; i += 4) { // The compiler unrolls no loop that is this short.
+            differing |=
+                    (values[i] ^ first) | (values[i + 1] ^ first) | (values[i + 2] ^ first) | (values[i + 3] ^ first);
+        }
+        for (; i < end; i++) {
             differing |= values[i] ^ first;
         }
         return width(differing);

@@ -68,7 +68,11 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         return size() - 1;
     }
 
-    /** Appends the first so many records of these columns, and returns the index of the first. */
+    /**
+     * Appends the first so many records of these columns, and returns the index of the first.
+     *
+     * @param columns one with a single element has that value in all records
+     */
     long appendAll(int[][] columns, int count) {
         journalRecords(count);
         int from = 0;
@@ -78,13 +82,21 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
                 seal(columns, from);
             } else {
                 for (int field = 0; field < tail.length; field++) {
-                    System.arraycopy(columns[field], from, tail[field], tailRecords, records);
+                    copyToTail(columns[field], from, records, tail[field]);
                 }
                 growTail(records);
             }
             from += records;
         }
         return size() - count;
+    }
+
+    private void copyToTail(int[] column, int from, int records, int[] to) {
+        if (column.length == 1) {
+            Arrays.fill(to, tailRecords, tailRecords + records, column[0]);
+        } else {
+            System.arraycopy(column, from, to, tailRecords, records);
+        }
     }
 
     private void growTail(int records) {

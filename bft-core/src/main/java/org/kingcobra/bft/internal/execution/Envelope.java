@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import org.kingcobra.bft.model.ByteStrings;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
@@ -50,8 +51,7 @@ public record Envelope(
          * and one that makes two collide gets its own earlier reply.
          */
         long fingerprint() {
-            long payloadHash = Hashing.farmHashFingerprint64()
-                    .hashBytes(payload.toByteArray())
+            long payloadHash = ByteStrings.view(payload, Hashing.farmHashFingerprint64()::hashBytes)
                     .asLong();
             return payloadHash * 31 + service;
         }
