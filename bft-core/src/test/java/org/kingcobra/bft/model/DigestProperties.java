@@ -70,6 +70,15 @@ class DigestProperties {
     }
 
     @Property
+    void aViewHasAllBytesInOnePiece(@ForAll("pieces") ByteString piece) {
+        ByteString large = ByteString.copyFrom(new byte[300]).concat(piece);
+        for (ByteString bytes :
+                List.of(piece, large, ByteString.copyFrom(large.toByteArray()).substring(7))) {
+            assertEquals(bytes, ByteStrings.view(bytes, ByteString::copyFrom));
+        }
+    }
+
+    @Property
     void byteStringsAreOrderedByUnsignedBytes(@ForAll("pieces") ByteString one, @ForAll("pieces") ByteString other) {
         assertEquals(
                 Integer.signum(ByteString.unsignedLexicographicalComparator().compare(one, other)),

@@ -100,6 +100,19 @@ class RecordLogProperties {
         assertEquals(200, roots.stream().distinct().count());
     }
 
+    @Property(tries = 100)
+    void aColumnOfOneElementIsThatValueInEveryRecord(
+            @ForAll @IntRange(min = 0, max = 70) int before, @ForAll @IntRange(min = 2, max = 130) int count) {
+        RecordLog log = filled(before);
+        int[] numbers = IntStream.range(before, before + count).toArray();
+        int[] inverted = IntStream.of(numbers).map(i -> ~i).toArray();
+        int[] multiples = IntStream.of(numbers).map(i -> i * 31).toArray();
+
+        log.appendAll(new int[][] {numbers, inverted, multiples, {7}}, count);
+
+        assertEquals(filled(before + count).root(), log.root());
+    }
+
     /** With small pages, so that tiles are archived, and reopened by an undo. */
     @Property(tries = 100)
     void wordsOfAnyWidthSurvivePackingUndoingAndRestoring(@ForAll long seed) throws MalformedStateException {
