@@ -1,5 +1,6 @@
 package org.kingcobra.bft;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -30,17 +31,28 @@ public record Reply(boolean effective, int status, ByteString result) {
 
     /** The command took effect and ended in a way that its caller must see, such as evidence that was recorded. */
     public static Reply ended(Status status, ByteString result) {
-        return new Reply(true, status.code(), result);
+        return new Reply(true, codeOf(status), result);
     }
 
     /** The command has no effect whatever, in any service. */
     public static Reply refused(Status status) {
-        return new Reply(false, status.code(), ByteString.EMPTY);
+        return new Reply(false, codeOf(status), ByteString.EMPTY);
     }
 
     /** As {@link #refused(Status)}, with an explanation. */
     public static Reply refused(Status status, String expected) {
-        return new Reply(false, status.code(), ByteString.copyFromUtf8(expected));
+        return new Reply(false, codeOf(status), ByteString.copyFromUtf8(expected));
+    }
+
+    /** A client would take a lower code for one of the host's, and 0 for success. */
+    private static int codeOf(Status status) {
+        checkArgument(
+                status.code() >= Status.FIRST_SERVICE_CODE || status instanceof HostStatus,
+                "expected a code of at least %s for the status %s, got %s",
+                Status.FIRST_SERVICE_CODE,
+                status.name(),
+                status.code());
+        return status.code();
     }
 
     /** Refuses bytes that do not decode; {@code expected} says what would have. */

@@ -11,6 +11,20 @@ import org.kingcobra.bft.Reply.CommandFailedException;
 class ReplyTest {
     private static final int OF_SOME_SERVICE = 9_999;
 
+    private record Own(int code, String name) implements Status {}
+
+    @Test
+    void aServiceCannotUseTheCodesOfTheHost() {
+        Status reserved = new Own(Status.FIRST_SERVICE_CODE - 1, "SOLD_OUT");
+
+        assertThrows(IllegalArgumentException.class, () -> Reply.refused(new Own(0, "SOLD_OUT")));
+        assertThrows(IllegalArgumentException.class, () -> Reply.refused(reserved, "no seat is left"));
+        assertThrows(IllegalArgumentException.class, () -> Reply.ended(reserved, ByteString.EMPTY));
+        assertEquals(
+                Status.FIRST_SERVICE_CODE,
+                Reply.refused(new Own(Status.FIRST_SERVICE_CODE, "SOLD_OUT")).status());
+    }
+
     @Test
     void aStatusIsShownByName() {
         assertEquals("MALFORMED_COMMAND", Reply.malformed("expected a number").statusName());
