@@ -21,7 +21,10 @@ final class UserServices {
 
     static List<Mount> load(String name, String classPath) throws UsageException {
         try {
-            Class<?> type = Class.forName(name, true, loader(classPath));
+            ClassLoader loader = loader(classPath);
+            Thread.currentThread()
+                    .setContextClassLoader(loader); // The replica's threads inherit it, for ServiceLoader.
+            Class<?> type = Class.forName(name, true, loader);
             Object made = instance(type);
             if (made instanceof StateMachine) {
                 return List.of(Mount.of(() -> (StateMachine) instance(type)));
