@@ -24,7 +24,10 @@ public interface StateMachine {
         return Reply.refused(HostStatus.NOT_READABLE);
     }
 
-    /** The whole state; equal states give equal bytes. */
+    /**
+     * The whole state; equal states give equal bytes. That holds across versions of the service too: a replica does not
+     * start if a restored snapshot comes back with other bytes. While this method throws, replicas keep their whole logs.
+     */
     ByteString snapshot();
 
     /** Replaces the state by one that {@link #snapshot()} gave. */

@@ -256,7 +256,7 @@ public final class ReplicaHost {
 
     /**
      * The state that a checkpoint vouches for. If a service throws when it is asked for its state, it does so at every replica: then
-     * the checkpoint holds no state, the group goes on, and nobody can be given this state.
+     * the checkpoint has no pages, the group goes on, and nobody can be given this state. No log may be cut for it.
      */
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     public FrozenState checkpoint() {

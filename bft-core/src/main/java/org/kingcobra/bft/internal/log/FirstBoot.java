@@ -46,7 +46,7 @@ public final class FirstBoot {
      */
     public static Start start(Storage storage, ReplicaLog.Opened opened, Durability durability) {
         boolean hasToken = storage.files().contains(TOKEN);
-        Start start = decide(hasToken, opened.recovered(), durability);
+        Start start = decide(storage, opened.recovered(), durability);
         boolean hasLog = opened.recovered().damage() != Damage.EMPTY;
         if (start == Start.FIRST_INCARNATION && (hasLog || durability != Durability.MEMORY)) {
             Storage.Outcome outcome = opened.log().beginIncarnation(FIRST_INCARNATION, durability);
@@ -64,7 +64,9 @@ public final class FirstBoot {
         return start;
     }
 
-    private static Start decide(boolean hasToken, Recovered recovered, Durability durability) {
+    /** How the replica would start, if there is room. Changes no file. */
+    public static Start decide(Storage storage, Recovered recovered, Durability durability) {
+        boolean hasToken = storage.files().contains(TOKEN);
         boolean hasRecords = !recovered.records().isEmpty();
         if (hasToken && !hasRecords && recovered.damage() != Damage.DAMAGED) {
             return Start.FIRST_INCARNATION;

@@ -1,7 +1,10 @@
 package org.kingcobra.bft.internal.replica;
 
+import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.FirstBoot;
@@ -20,6 +23,7 @@ import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
 
 /**
  * With what a replica starts: what its storage holds, judged (rule 10).
@@ -37,24 +41,43 @@ public record Boot(
      * Reads the storage; none where its disk has no room for the first record, to be tried again.
      *
      * @param nonce of the incarnation that begins if earlier votes may have been forgotten
+     * @throws GroupStartException if the services do not fit an intact snapshot. Log and snapshot stay as they are
      */
     public static Optional<Boot> from(
             Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Digest nonce) {
         ReplicaLog.Opened opened = ReplicaLog.open(storage, settings);
+        Optional<Restored> restored = opened.recovered()
+                .snapshot()
+                .filter(stored ->
+                        FirstBoot.decide(storage, opened.recovered(), durability) == FirstBoot.Start.CONTINUED)
+                .flatMap(stored -> restore(stored, parts));
         return switch (FirstBoot.start(storage, opened, durability)) {
             case REFUSED -> Optional.empty();
             case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, parts, Digest.ZERO));
-            case CONTINUED -> {
-                Optional<Boot> whole = goOn(opened, durability, parts);
-                yield whole.isPresent() ? whole : forget(opened.log(), durability, parts, nonce);
-            }
+            case CONTINUED ->
+                goOn(opened, restored, durability, parts).or(() -> forget(opened.log(), durability, parts, nonce));
             case AMNESIAC -> forget(opened.log(), durability, parts, nonce);
         };
     }
 
-    /** Whether it is a new incarnation, because it may have lost votes. */
-    public boolean isAmnesiac() {
-        return !incarnation.nonce().equals(Digest.ZERO) && incarnation.records().isEmpty() && snapshot.isEmpty();
+    /** Why a replica would start from this storage as an amnesiac; empty if it would not. Changes no file. */
+    public static Optional<String> reasonForAmnesia(Storage storage, ByteString owner, Durability durability) {
+        Recovered found = ReplicaLog.inspect(storage, owner);
+        if (FirstBoot.decide(storage, found, durability) != FirstBoot.Start.AMNESIAC) {
+            return isCovered(found.cut(), found.snapshot().map(Recovered.Snapshot::checkpoint))
+                    ? Optional.empty()
+                    : Optional.of("its snapshot is lost");
+        }
+        return Optional.of(
+                switch (found.damage()) {
+                    case EMPTY -> "it has no log";
+                    case DAMAGED -> found.reason();
+                    case NOTHING, TORN_TAIL -> "only mode DURABLE, or ASYNC after close(), keeps all its votes";
+                });
+    }
+
+    private static boolean isCovered(Cut cut, Optional<Certificate> snapshot) {
+        return snapshot.map(cut::isCoveredBy).orElse(cut.equals(Cut.NONE));
     }
 
     /** The highest sequence that it has executed or voted for, as far as its storage knows. */
@@ -85,7 +108,8 @@ public record Boot(
     }
 
     /** Empty if the state for which the log was cut is lost. The votes after an older state are unknown. */
-    private static Optional<Boot> goOn(ReplicaLog.Opened opened, Durability durability, ReplicaConfig parts) {
+    private static Optional<Boot> goOn(
+            ReplicaLog.Opened opened, Optional<Restored> restored, Durability durability, ReplicaConfig parts) {
         Recovered recovered = opened.recovered();
         Digest nonce = recovered
                 .incarnation()
@@ -94,15 +118,11 @@ public record Boot(
                 .map(Digest::new)
                 .orElse(Digest.ZERO);
         WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
-        ReplicaHost host = parts.newHost().get();
-        Optional<Snapshot> snapshot = recovered.snapshot().flatMap(stored -> restore(stored, host, parts));
-        Cut cut = recovered.cut();
-        boolean isCovered =
-                snapshot.isPresent() ? cut.isCoveredBy(snapshot.get().checkpoint()) : cut.equals(Cut.NONE);
-        if (!isCovered) {
+        Optional<Snapshot> snapshot = restored.map(Restored::snapshot);
+        if (!isCovered(recovered.cut(), snapshot.map(Snapshot::checkpoint))) {
             return Optional.empty();
         }
-        ReplicaHost started = snapshot.isPresent() ? host : parts.newHost().get();
+        ReplicaHost started = restored.map(Restored::host).orElseGet(parts.newHost());
         Incarnation incarnation = new Incarnation(
                 nonce,
                 Rosters.current(started),
@@ -112,23 +132,44 @@ public record Boot(
         return Optional.of(new Boot(incarnation, started, Optional.of(opened.log()), barrier, snapshot));
     }
 
-    /** The state of a snapshot that is what a quorum has signed. */
-    private static Optional<Snapshot> restore(Recovered.Snapshot snapshot, ReplicaHost host, ReplicaConfig parts) {
-        try {
-            host.restore(snapshot.state());
-        } catch (MalformedStateException e) {
+    private record Restored(ReplicaHost host, Snapshot snapshot) {}
+
+    /**
+     * The state of a snapshot that is what a quorum has signed. If the services do not fit such a snapshot, every replica's
+     * will not. Amnesia would then delete all logs of the group, so the start is refused instead.
+     */
+    private static Optional<Restored> restore(Recovered.Snapshot stored, ReplicaConfig parts) {
+        Certificate checkpoint = stored.checkpoint();
+        int chunkBytes = parts.transfer().chunkBytes();
+        List<Page> index = Snapshot.index(stored.state().pages(), chunkBytes);
+        if (!Snapshot.manifest(stored.state(), index).digest().equals(checkpoint.digest())) {
             return Optional.empty();
         }
-        Certificate checkpoint = snapshot.checkpoint();
-        boolean isProven = checkpoint.isValid(
-                parts.replica()
-                        .membership()
-                        .knowing(host.configurations())
-                        .numbered(checkpoint.slot().membership()),
-                SignedKind.CHECKPOINT);
-        return isProven
-                ? CheckpointStates.ofRestored(host, checkpoint, parts.transfer().chunkBytes())
-                : Optional.empty();
+        ReplicaHost host = parts.newHost().get();
+        try {
+            host.restore(stored.state());
+        } catch (MalformedStateException e) {
+            throw new GroupStartException(unfit(stored, "they cannot restore it (" + e.getMessage() + ")"), e);
+        }
+        boolean isProven = host.sequence() == checkpoint.sequence()
+                && checkpoint.isValid(
+                        parts.replica()
+                                .membership()
+                                .knowing(host.configurations())
+                                .numbered(checkpoint.slot().membership()),
+                        SignedKind.CHECKPOINT);
+        if (!isProven) {
+            return Optional.empty();
+        }
+        Snapshot snapshot = CheckpointStates.ofRestored(host, checkpoint, chunkBytes)
+                .orElseThrow(() -> new GroupStartException(
+                        unfit(stored, "after restoring it, they fail to write it again or write other bytes")));
+        return Optional.of(new Restored(host, snapshot));
+    }
+
+    private static String unfit(Recovered.Snapshot stored, String problem) {
+        return "expected services that fit the intact snapshot of batch " + stored.sequence() + ", but " + problem
+                + ". Nothing is lost: mend the service, or start the version that wrote the snapshot";
     }
 
     /** What a state says about who decides what follows it. */

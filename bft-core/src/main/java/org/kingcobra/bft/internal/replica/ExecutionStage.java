@@ -192,12 +192,15 @@ final class ExecutionStage {
         });
     }
 
-    /** Where there is no room for its own state the next one will do. */
+    /** If the disk has no room, or a service has failed to give its state, the log is kept until a later checkpoint. */
     private void keep(Snapshot snapshot) {
         transfer.keep(snapshot);
         order.setStateBytes(
                 (long) snapshot.state().pages().size() * parts.transfer().chunkBytes());
-        log.ifPresent(kept -> kept.beginCheckpoint(CheckpointStates.snapshot(snapshot), parts.sliceBytes(snapshot)));
+        if (!snapshot.state().pages().isEmpty()) {
+            log.ifPresent(
+                    kept -> kept.beginCheckpoint(CheckpointStates.snapshot(snapshot), parts.sliceBytes(snapshot)));
+        }
     }
 
     // Neither state transfer nor order is in the middle of a step when the other's effects happen.

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
@@ -29,8 +30,10 @@ import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -80,6 +83,30 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
             return new GroupFolder(folder, genesis, keys(folder, genesis));
         } catch (IOException | KeyFileException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * A group takes in replicas that have lost their votes, if enough others have not. Such a replica deletes its log when
+     * it starts, so this is checked before any starts.
+     *
+     * @throws GroupStartException if more than f have lost them
+     */
+    void checkVotes(Durability durability) {
+        GroupSize size = genesis.size();
+        List<String> lost = new ArrayList<>();
+        for (int seat = 0; seat < size.n() && seat - lost.size() < size.responsive(); seat++) {
+            String name = "replica " + seat + ": ";
+            try (FileStorage own = FileStorage.open(replica(path, seat))) {
+                Boot.reasonForAmnesia(own, ReplicaDisk.owner(genesis, seat), durability)
+                        .ifPresent(reason -> lost.add(name + reason));
+            } catch (IOException e) {
+                throw new GroupStartException(String.valueOf(e.getMessage()), e);
+            }
+        }
+        if (lost.size() > size.f()) {
+            throw new GroupStartException("expected the votes of at least " + size.responsive() + " replicas in " + path
+                    + " (" + String.join("; ", lost) + "). Bring their files back, or begin a group in another folder");
         }
     }
 

@@ -58,6 +58,8 @@ public final class GroupLauncher implements Replicas.Launcher {
                 throw new GroupStartException(
                         "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());
             }
+            StoredGroup.checkServices(folder.path(), List.of(mounts));
+            folder.checkVotes(options.folder().get().durability());
             group = smart(folder.genesis(), folder.identities(), options, List.of(mounts), wrapper);
         }
         try {
@@ -92,7 +94,6 @@ public final class GroupLauncher implements Replicas.Launcher {
         boolean isStarted = false;
         try {
             OrderingEngine engine = new SmartEngine(direct, factory, links, options);
-            checkMemory(replicas, genesis.size());
             EmbeddedGroup group = new EmbeddedGroup(genesis, replicas, engine, options);
             isStarted = true;
             return group;
@@ -101,20 +102,8 @@ public final class GroupLauncher implements Replicas.Launcher {
                     "the replicas' states and logs do not fit into the heap: start Java with a larger -Xmx", e);
         } finally {
             if (!isStarted) {
-                replicas.forEach(SmartReplica::end);
+                replicas.forEach(SmartReplica::close); // In mode ASYNC, a log that is not closed counts as lost.
             }
-        }
-    }
-
-    /** A group takes in a replica that does not know how it voted, if enough others do. */
-    private static void checkMemory(List<SmartReplica> replicas, GroupSize size) {
-        long amnesiac = replicas.stream().filter(SmartReplica::isAmnesiac).count();
-        if (amnesiac > size.f()) {
-            throw new GroupStartException(
-                    "expected files of at least " + size.responsive() + " replicas that say how they voted, found "
-                            + (size.n() - amnesiac)
-                            + ": a group in mode ASYNC outlives its process only if it was closed; begin a new group in"
-                            + " another folder");
         }
     }
 

@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,6 +27,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
@@ -70,7 +72,6 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     private final Inbox inbox;
     private final RecallQuota recalls = new RecallQuota();
     private final Thread thread;
-    private final boolean isAmnesiac;
     private final CheckedEnvelopes envelopes;
     private final HostValidation validation;
     private final ReplicaConfig parts;
@@ -103,7 +104,6 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         Boot start = disk.start(parts);
         long known = start.highestSequence();
         shell.goesOnAfter(known == 0 ? 0 : known + 1);
-        isAmnesiac = start.isAmnesiac();
         node = new ReplicaNode(parts, this, start);
         validation = new HostValidation(envelopes, () -> node.host());
     }
@@ -118,10 +118,6 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     boolean isAlive() {
         return isAlive;
-    }
-
-    boolean isAmnesiac() {
-        return isAmnesiac;
     }
 
     /** Returns whether the inbox had room. */
@@ -188,6 +184,11 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
             reboot(e);
         } finally {
             lock.unlock();
+        }
+        if (Thread.interrupted()) { // Every replica would stop at the same command, and again at each restart.
+            String during = "a call after batch " + node.host().sequence();
+            shell.log(List.of(
+                    new ServiceFailure("a service", during, new InterruptedException("it interrupted its thread"))));
         }
     }
 

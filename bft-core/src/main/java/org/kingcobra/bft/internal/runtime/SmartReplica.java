@@ -178,11 +178,6 @@ final class SmartReplica extends ReplicaShell {
         return isRunning() && run().look(ReplicaNode::isSeatedForGood);
     }
 
-    /** Whether at its last start it did not know what it had voted, so that the others must take it in again. */
-    boolean isAmnesiac() {
-        return run().isAmnesiac();
-    }
-
     /** Ends its thread in good order. */
     void close() {
         Optional.ofNullable(run).ifPresent(ReplicaLoop::close);

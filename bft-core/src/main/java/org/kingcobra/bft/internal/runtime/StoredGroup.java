@@ -44,7 +44,7 @@ import org.kingcobra.bft.state.StateImage;
 public final class StoredGroup {
     private static final String SERVICES = "services";
 
-    /** A service of the group's last start. */
+    /** A service of the group. */
     public record StoredService(int tag, String name, ByteString configuration) {}
 
     /** A replica's newest snapshot, and the decided batches after it. */
@@ -92,6 +92,27 @@ public final class StoredGroup {
                         + HexFormat.of().formatHex(service.configuration.toByteArray()) + "\n")
                 .collect(Collectors.joining());
         return lines + "digest " + Digest.of(ByteString.copyFromUtf8(lines)) + "\n";
+    }
+
+    /**
+     * Other services would replay the log with other results.
+     *
+     * @throws GroupStartException if the folder has an intact record of other services
+     */
+    static void checkServices(Path folder, List<Mount> mounts) {
+        List<StoredService> recorded;
+        try {
+            recorded = readServices(folder.resolve(SERVICES));
+        } catch (IOException e) {
+            return; // This start writes the file anew.
+        }
+        if (!recorded.equals(describe(mounts))) {
+            List<String> names = recorded.stream()
+                    .map(service -> service.name + " at tag " + service.tag)
+                    .toList();
+            throw new GroupStartException("expected the services of the group in " + folder + ", " + names
+                    + ", with equal configurations: mount those, or choose another folder");
+        }
     }
 
     static void recordServices(Path folder, List<Mount> mounts) throws IOException {

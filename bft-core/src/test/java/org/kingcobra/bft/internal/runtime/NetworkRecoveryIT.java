@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.runtime.LoopbackGroup.append;
 import static org.kingcobra.bft.internal.runtime.LoopbackGroup.await;
@@ -34,6 +33,7 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -53,7 +53,7 @@ class NetworkRecoveryIT {
                     Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
             assertEquals(0, append(client, "three"));
             group.start(3);
-            assertFalse(group.server(3).endpoint.replica.isAmnesiac());
+            assertEquals(false, group.server(3).endpoint.replica.lookAtNode(ReplicaNode::isLaterIncarnation));
 
             group.wipe(0);
             assertEquals(1, append(client, "leader lost"));
@@ -64,7 +64,7 @@ class NetworkRecoveryIT {
                             .get(0)
                             .condition());
             group.start(0);
-            assertTrue(group.server(0).endpoint.replica.isAmnesiac());
+            assertEquals(true, group.server(0).endpoint.replica.lookAtNode(ReplicaNode::isLaterIncarnation));
             await(() -> events.equals(List.of("three", "leader lost")));
 
             IntStream.range(0, 4).forEach(seat -> group.server(seat).crash());
