@@ -27,7 +27,8 @@ record PlantedSearch(long seed, int schedulesMax, int threads) {
         }
     }
 
-    Outcome lookFor(PlantedBug bug) throws UsageException {
+    /** @param shrinks false keeps the schedule as it was drawn */
+    Outcome lookFor(PlantedBug bug, boolean shrinks) throws UsageException {
         long start = System.nanoTime();
         World world = PatchedClasses.with(bug);
         ConcurrentSkipListMap<Long, List<String>> hits = new ConcurrentSkipListMap<>();
@@ -45,7 +46,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads) {
             return Outcome.missed(bug, schedulesMax, seconds);
         }
         List<String> violated = first.getValue();
-        String shrunk = world.shrunk(violated.get(0));
+        String shrunk = shrinks ? world.shrunk(violated.get(0)) : violated.get(0);
         return new Outcome(bug, true, first.getKey() + 1, seconds, world.faults(shrunk), violated.get(1), shrunk);
     }
 

@@ -57,8 +57,14 @@ final class SimPlantedCommand implements Callable<Integer> {
     @Option(names = "--docs", paramLabel = "FILE", description = "writes the table as Markdown as well")
     private @Nullable Path docs;
 
+    @Option(names = "--no-shrink", description = "only finds the bugs; shrinking one can take many minutes")
+    private boolean noShrink;
+
     @Override
     public Integer call() throws UsageException {
+        if (noShrink && docs != null) {
+            throw new UsageException("expected --docs without --no-shrink, because the table lists shrunk schedules");
+        }
         PlantedSearch search = new PlantedSearch(
                 seed, ScheduleOptions.positive("--schedules", schedules), ScheduleOptions.threads(threads));
         List<PlantedBug> bugs = bugs();
@@ -68,13 +74,13 @@ final class SimPlantedCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         List<Outcome> outcomes = new ArrayList<>();
         for (PlantedBug bug : bugs) {
-            Outcome outcome = search.lookFor(bug);
+            Outcome outcome = search.lookFor(bug, !noShrink);
             outcomes.add(outcome);
             out.print(line(outcome) + "\n");
             out.flush();
         }
         long missed = outcomes.stream().filter(outcome -> !outcome.found()).count();
-        out.print("found " + (outcomes.size() - missed) + " of " + outcomes.size() + ", median shrunk plan "
+        out.print("found " + (outcomes.size() - missed) + " of " + outcomes.size() + (noShrink ? ", median plan " : ", median shrunk plan ")
                 + PlantedTable.medianFaults(outcomes) + " faults\n");
         if (docs != null) {
             OutputFile.write(docs, PlantedTable.of(search, outcomes));
