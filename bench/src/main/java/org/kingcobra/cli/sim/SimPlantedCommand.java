@@ -80,8 +80,9 @@ final class SimPlantedCommand implements Callable<Integer> {
             out.flush();
         }
         long missed = outcomes.stream().filter(outcome -> !outcome.found()).count();
-        out.print("found " + (outcomes.size() - missed) + " of " + outcomes.size() + (noShrink ? ", median plan " : ", median shrunk plan ")
-                + PlantedTable.medianFaults(outcomes) + " faults\n");
+        out.print("found " + (outcomes.size() - missed) + " of " + outcomes.size()
+                + (noShrink ? ", median plan " : ", median shrunk plan ") + PlantedTable.medianFaults(outcomes)
+                + " faults\n");
         if (docs != null) {
             OutputFile.write(docs, PlantedTable.of(search, outcomes));
         }

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -111,6 +112,7 @@ class SimCommandsTest {
                 "sim explain REPLAY --html no/such/page.html | \"no/such/page.html\", whose folder does not exist",
                 "sim explain REPLAY --html . | \".\", which is a folder",
                 "sim planted --docs no/such/table.md | \"no/such/table.md\", whose folder does not exist",
+                "sim planted --no-shrink --docs table.md | expected --docs without --no-shrink",
                 "sim replay --shrink --bug same-vote-counts-again REPLAY | expected --bug without --shrink",
                 "sim planted --bug no-such-bug | no planted bug is named \"no-such-bug\"; there are ",
                 "sim | Missing required subcommand",
@@ -140,6 +142,14 @@ class SimCommandsTest {
         assertTrue(run.lines().get(0).matches("FOUND locks-by-f-plus-1 \\d+ \\d+\\.\\d \\d+"), run::out);
         assertTrue(run.lines().get(1).matches("found 1 of 1, median shrunk plan \\d+ faults"), run::out);
         assertEquals(ExitCode.OK, run.status());
+    }
+
+    @Test
+    void withoutShrinkingAPlantedBugKeepsTheFaultsThatWereDrawn() {
+        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--no-shrink", "--threads", "1");
+        int drawn = Simulation.generate(Schedules.seed(1, 0), 4).plan().faults().size();
+        assertEquals(
+                "found 1 of 1, median plan " + drawn + " faults", run.lines().get(1));
     }
 
     @Test
