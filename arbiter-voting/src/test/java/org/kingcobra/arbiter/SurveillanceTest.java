@@ -107,6 +107,23 @@ class SurveillanceTest {
     }
 
     @Test
+    void cyclesThatShareAPurchaseFlagAllTheirMembers() {
+        IntStream.range(0, 6).forEach(member -> market.quote(member, 110));
+        market.buy(0, 1);
+        for (int member = 2; member < 5; member++) {
+            market.buy(1, member);
+            market.buy(member, 0);
+        }
+        market.buy(1, 5);
+        assertEquals(
+                IntStream.range(0, 5).mapToObj(market::id).toList(),
+                market.audit().stream()
+                        .filter(signal -> signal.indicator() == Indicator.GAIN_CYCLE)
+                        .map(Signal::member)
+                        .toList());
+    }
+
+    @Test
     void keepingAGiftOrReturningItLaterIsNoAnomaly() {
         everybodySells();
         market.pay(0, CUSTOMER, 60);

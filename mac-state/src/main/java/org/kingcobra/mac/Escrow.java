@@ -39,6 +39,10 @@ record Escrow(int payer, ClientId payee, ImmutableLongArray coins, long deadline
         return new Escrow(payer, payee, coins, deadlineMicros, moreLocked);
     }
 
+    Escrow withoutFirst(int count) {
+        return new Escrow(payer, payee, coins.subArray(count, coins.length()).trimmed(), deadlineMicros, deposit);
+    }
+
     /** All coins that are locked. */
     LongStream locked() {
         return LongStream.concat(coins.stream(), deposit.stream());

@@ -85,11 +85,30 @@ final class EscrowDesk {
 
     /** A service's call: the coins at their newest hops. */
     LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
-        ImmutableLongArray serials = ImmutableLongArray.copyOf(coins.stream().mapToLong(CoinId::serial));
+        ImmutableLongArray serials = serials(coins);
         return hold(
-                id,
-                new Escrow(state.participants.number(payer), payee, serials, deadlineMicros),
-                i -> state.exists(serials.get(i)) ? state.position((int) serials.get(i)) : 0);
+                id, new Escrow(state.participants.number(payer), payee, serials, deadlineMicros), newestHops(serials));
+    }
+
+    private static ImmutableLongArray serials(List<CoinId> coins) {
+        return ImmutableLongArray.copyOf(coins.stream().mapToLong(CoinId::serial));
+    }
+
+    private IntUnaryOperator newestHops(ImmutableLongArray coins) {
+        return i -> state.exists(coins.get(i)) ? state.position((int) coins.get(i)) : 0;
+    }
+
+    /** Stops at the first coin that the payer may not give to the payee. The caller then undoes the others. */
+    private LedgerStatus lock(int payer, ClientId payeeId, ImmutableLongArray coins, IntUnaryOperator hops) {
+        int payee = state.participants.number(payeeId);
+        for (int i = 0; i < coins.length(); i++) {
+            LedgerStatus status = rule.check(payer, coins.get(i), hops.applyAsInt(i), payee);
+            if (!status.isDone()) {
+                return status;
+            }
+            state.coins.escrow((int) coins.get(i));
+        }
+        return LedgerStatus.DONE;
     }
 
     private LedgerStatus hold(EscrowId id, Escrow escrow, IntUnaryOperator hops) {
@@ -100,19 +119,13 @@ final class EscrowDesk {
         if (escrow.deadlineMicros() > latestDeadlineMicros(escrow)) {
             return LedgerStatus.DEADLINE_TOO_FAR;
         }
-        int payee = state.participants.number(escrow.payee());
         int mark = state.mark();
-        long value = 0;
-        for (int i = 0; i < coins.length(); i++) {
-            LedgerStatus status = rule.check(escrow.payer(), coins.get(i), hops.applyAsInt(i), payee);
-            if (!status.isDone()) {
-                state.undoTo(mark);
-                return status;
-            }
-            int coin = (int) coins.get(i);
-            state.coins.escrow(coin);
-            value += state.value(coin);
+        LedgerStatus status = lock(escrow.payer(), escrow.payee(), coins, hops);
+        if (!status.isDone()) {
+            state.undoTo(mark);
+            return status;
         }
+        long value = escrows.value(escrow);
         long missing = escrows.leastLocked() - value;
         boolean hasMissing = missing <= state.participants.balance(escrow.payer()) - value;
         ImmutableLongArray deposit =
@@ -143,6 +156,54 @@ final class EscrowDesk {
         }
         escrows.release(id, escrow, new Stamp(cause.sequence(), cause.index()));
         return LedgerStatus.DONE;
+    }
+
+    /** A service's call. */
+    LedgerStatus releasePart(EscrowId id, ClientId payee, int count, Ordered cause) {
+        Escrow escrow = escrows.find(id).orElse(null);
+        if (escrow == null) {
+            return LedgerStatus.ESCROW_UNKNOWN;
+        }
+        if (escrow.deadlineMicros() <= cause.agreedTimeMicros()) {
+            return LedgerStatus.DEADLINE_PASSED;
+        }
+        if (isForSlips(escrow)) {
+            return LedgerStatus.SET_ASIDE_FOR_SLIPS;
+        }
+        if (count < 1 || count > escrow.coins().length()) {
+            return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
+        }
+        int mark = state.mark();
+        if (count == escrow.coins().length()) {
+            escrows.refund(id, escrow);
+        } else {
+            escrows.shrink(id, escrow, count);
+        }
+        LedgerStatus status = pay(escrow.payer(), payee, escrow.coins().subArray(0, count), cause);
+        if (!status.isDone()) {
+            state.undoTo(mark);
+        }
+        return status;
+    }
+
+    /** A service's call. */
+    LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
+        return coins.isEmpty() || coins.size() > Escrows.COINS_MAX
+                ? LedgerStatus.COIN_COUNT_OUT_OF_RANGE
+                : pay(state.participants.number(payer), payee, serials(coins), cause);
+    }
+
+    private LedgerStatus pay(int payer, ClientId payee, ImmutableLongArray coins, Ordered cause) {
+        if (!state.hasRoom(coins.length(), payee)) {
+            return LedgerStatus.LEDGER_FULL;
+        }
+        int mark = state.mark();
+        LedgerStatus status = lock(payer, payee, coins, newestHops(coins)); // It finds a coin that is named twice.
+        state.undoTo(mark);
+        if (status.isDone()) {
+            escrows.pay(payer, payee, coins, new Stamp(cause.sequence(), cause.index()));
+        }
+        return status;
     }
 
     /** A service's call. */

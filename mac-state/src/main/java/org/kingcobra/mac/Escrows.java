@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -104,18 +105,33 @@ final class Escrows {
 
     /** The coins go to the payee; returns their value. */
     long release(EscrowId id, Escrow escrow, Stamp stamp) {
-        boolean isNew = state.participants.number(escrow.payee()) == 0;
-        int payee = state.participants.register(escrow.payee());
         long value = refund(id, escrow);
-        for (int i = 0; i < escrow.coins().length(); i++) {
-            state.move((int) escrow.coins().get(i), payee, stamp, i, HopKind.RELEASED);
+        pay(escrow.payer(), escrow.payee(), escrow.coins(), stamp);
+        return value;
+    }
+
+    /** Free coins of the payer's go to the payee. The caller has checked that they may. */
+    void pay(int payer, ClientId payeeId, ImmutableLongArray coins, Stamp stamp) {
+        boolean isNew = state.participants.number(payeeId) == 0;
+        int payee = state.participants.register(payeeId);
+        long value = 0;
+        for (int i = 0; i < coins.length(); i++) {
+            state.move((int) coins.get(i), payee, stamp, i, HopKind.RELEASED);
+            value += state.value((int) coins.get(i));
         }
         if (isNew) {
-            state.countNewcomer((int) escrow.coins().get(0));
+            state.countNewcomer((int) coins.get(0));
         }
-        state.books.debit(escrow.payer(), value);
+        state.books.debit(payer, value);
         state.books.credit(payee, value);
-        return value;
+    }
+
+    /** Frees the first so many of its coins, but not all. It keeps its place and its deposit. */
+    void shrink(EscrowId id, Escrow escrow, int count) {
+        Escrow rest = escrow.withoutFirst(count);
+        escrow.coins().subArray(0, count).forEach(coin -> state.coins.free((int) coin));
+        open.put(id, rest);
+        state.books.moveToEscrow(escrow.payer(), value(rest) - value(escrow));
     }
 
     /** The coins are the payer's to dispose of again, as if nothing had been: no hop. Returns their value. */

@@ -185,6 +185,19 @@ public final class Ledger implements Service, StakeRegistry {
         return balanced(escrowDesk.release(id, cause));
     }
 
+    /**
+     * The first so many coins of an escrow go to somebody, or none does. The rest keeps the escrow's place, however
+     * little it is worth: so a service that calls this must bound the number of its escrows.
+     */
+    public LedgerStatus releasePart(EscrowId id, ClientId payee, int coins, Ordered cause) {
+        return balanced(escrowDesk.releasePart(id, payee, coins, cause));
+    }
+
+    /** As {@link #hold} and {@link #release} in one step, which needs no place for an escrow. */
+    public LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
+        return balanced(escrowDesk.pay(payer, payee, coins, cause));
+    }
+
     /** The coins are the payer's to dispose of again. */
     public LedgerStatus refund(EscrowId id) {
         return balanced(escrowDesk.refund(id));

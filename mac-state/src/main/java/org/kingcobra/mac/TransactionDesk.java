@@ -38,6 +38,9 @@ final class TransactionDesk {
     /** To decode a byte, encode and digest it again, and look up what it names. */
     private static final int BYTE_STEPS = 4;
 
+    /** Hops that are read to tell the outcome of a transaction that may have been forgotten. */
+    private static final int HOPS_READ_MAX = 256;
+
     private final LedgerState state;
     private final TransferRule rule;
     private final ReceiptBook receipts;
@@ -203,9 +206,27 @@ final class TransactionDesk {
             isOver |= hasMoved.orElse(false);
             isNotCommitted |= delivery.receipt().isEmpty() ? isInTime : !hasMoved.orElse(true);
         }
-        if (!isNotCommitted) {
+        if (!isNotCommitted && !hasPaidElsewhere(transaction)) {
             return Outcome.NOT_KNOWN;
         }
         return isOver ? Outcome.ABORTED : Outcome.PENDING;
+    }
+
+    /** Whether one of its coins, which have all moved, left the signed hop for another receiver. */
+    private boolean hasPaidElsewhere(JointTransaction transaction) {
+        int hopsLeft = HOPS_READ_MAX;
+        for (Payment payment : transaction.payments()) {
+            Spend spend = payment.spend();
+            int coin = (int) spend.coin().serial();
+            int hops = state.position(coin) - spend.hop();
+            if (hops <= hopsLeft) {
+                hopsLeft -= hops;
+                if (state.hops.receiver(rule.hopAfter(coin, spend.hop()))
+                        != state.participants.number(spend.receiver())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 }

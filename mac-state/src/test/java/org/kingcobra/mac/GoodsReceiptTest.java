@@ -107,6 +107,18 @@ class GoodsReceiptTest {
     }
 
     @Test
+    void aWithdrawalIsAbortedWhateverDeadlinesTheLedgerHasForgotten() {
+        cast.done(MINT, LedgerCommands.mint(10, 1, ALICE.id()));
+        JointTransaction withdrawn = terms(paying(ALICE, spend(1, 0, BOB), 10));
+        forgetTransactions();
+        forgetTransactions();
+        committed(paying(ALICE, spend(1, 0, ALICE), 10));
+        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join());
+        committed(paying(ALICE, spend(1, 1, BOB), 10));
+        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join());
+    }
+
+    @Test
     void aReceiptEndsAtItsExpiry() {
         refused(
                 LedgerStatus.DEADLINE_TOO_FAR,

@@ -1,13 +1,16 @@
 package org.kingcobra.arbiter.surveillance;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -25,7 +28,6 @@ import org.kingcobra.mac.CoinMove;
 import org.kingcobra.mac.HopReader;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.economy.flow.FlowAnomaly;
-import org.kingcobra.mac.economy.flow.GainCycles;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.request.TypeId;
@@ -141,26 +143,39 @@ public final class MarketAuditor {
         return place >= 0 && move.sequence() >= records.getMembers(place).getJoinedSequence();
     }
 
-    /** Gain cycles under the multiplier price / value. Each adds at least one member to those before it. */
+    /** A cycle through each member who is on one. Every recorded purchase is above the value, so each cycle gains. */
     private static List<MemberCycle> cycles(SectorView records) {
-        List<GainCycles.Exchange<Integer>> purchases = new ArrayList<>();
-        for (int buyer = 0; buyer < records.getMembersCount(); buyer++) {
-            for (int seller = 0; seller < records.getMembersCount(); seller++) {
-                long price = records.getMembers(buyer).getOverpaid(seller);
-                if (price > 0) {
-                    purchases.add(new GainCycles.Exchange<>(
-                            buyer, seller, records.getSector().getTerms().getValueMax(), price));
-                }
-            }
-        }
         Set<Integer> covered = new TreeSet<>();
         List<MemberCycle> cycles = new ArrayList<>();
-        for (GainCycles.Cycle<Integer> cycle : GainCycles.of(purchases).cycles()) {
-            if (covered.addAll(cycle.nodes())) {
-                cycles.add(MemberCycle.newBuilder().addAllMembers(cycle.nodes()).build());
+        for (int member = 0; member < records.getMembersCount(); member++) {
+            List<Integer> cycle = covered.contains(member) ? List.of() : shortestCycle(records, member);
+            if (covered.addAll(cycle)) {
+                cycles.add(MemberCycle.newBuilder().addAllMembers(cycle).build());
             }
         }
         return cycles;
+    }
+
+    /** By breadth-first search. Empty if the member is on no cycle. */
+    private static List<Integer> shortestCycle(SectorView records, int member) {
+        Set<Integer> reached = new TreeSet<>();
+        Queue<List<Integer>> paths = new ArrayDeque<>(List.of(List.of(member)));
+        while (!paths.isEmpty()) {
+            List<Integer> path = paths.remove();
+            MemberState buyer = records.getMembers(path.get(path.size() - 1));
+            if (buyer.getOverpaid(member) > 0) {
+                return path;
+            }
+            for (int seller = 0; seller < records.getMembersCount(); seller++) {
+                if (buyer.getOverpaid(seller) > 0 && reached.add(seller)) {
+                    paths.add(ImmutableList.<Integer>builder()
+                            .addAll(path)
+                            .add(seller)
+                            .build());
+                }
+            }
+        }
+        return List.of();
     }
 
     private ByteString execute(SurveillanceCommand.Builder command) {

@@ -285,7 +285,7 @@ final class PaymentSource {
 
     private long amount(String text) {
         BigDecimal amount = AMOUNT.matcher(text).matches() ? new BigDecimal(text) : BigDecimal.ZERO;
-        checkArgument(amount.signum() > 0, "expected a positive amount, got '%s'", text);
+        checkArgument(amount.signum() > 0, "expected a positive amount such as 1234.50, got '%s'", text);
         try {
             return amount.movePointRight(decimals).longValueExact();
         } catch (ArithmeticException e) {

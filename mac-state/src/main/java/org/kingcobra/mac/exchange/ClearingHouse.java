@@ -61,6 +61,10 @@ final class ClearingHouse {
             return new OpenOrder(placed, deadlineMicros, coins.trimmed());
         }
 
+        List<CoinId> coinIds() {
+            return Lists.transform(coins.asList(), CoinId::new);
+        }
+
         EscrowId escrow() {
             return new EscrowId(StockExchange.TAG, Codec.LONG.encode(placed.id()));
         }
@@ -142,16 +146,19 @@ final class ClearingHouse {
         places.owner(id).ifPresent(owner -> places.close(id)); // a displaced order has lost its place already
     }
 
-    private LedgerStatus lock(OpenOrder bid, ClientId payee, Context context) {
-        work.spend(ESCROW_STEPS + (long) COIN_STEPS * bid.coins().length());
-        List<CoinId> coins = Lists.transform(bid.coins().asList(), CoinId::new);
+    private LedgerStatus lock(OpenOrder bid, Context context) {
+        charge(bid);
         return context.service(Ledger.class)
-                .hold(bid.escrow(), bid.placed().owner(), payee, coins, bid.deadlineMicros());
+                .hold(bid.escrow(), bid.placed().owner(), NOBODY, bid.coinIds(), bid.deadlineMicros());
+    }
+
+    private void charge(OpenOrder bid) {
+        work.spend(ESCROW_STEPS + (long) COIN_STEPS * bid.coins().length());
     }
 
     /** Does nothing if the escrow has ended, as it does at the deadline. */
     private void unlock(OpenOrder bid, Context context) {
-        work.spend(ESCROW_STEPS + (long) COIN_STEPS * bid.coins().length());
+        charge(bid);
         context.service(Ledger.class).refund(bid.escrow());
     }
 
@@ -184,7 +191,9 @@ final class ClearingHouse {
             if (hasFailedToPay()) {
                 return Answer.refused(payment, "");
             }
-            placement.fills().forEach(this::afterFill);
+            placement.fills().stream()
+                    .filter(fill -> book.remainder(fill).isEmpty())
+                    .forEach(fill -> forget(fill.id()));
             if (!order.buys()) {
                 addShares(
                         order.symbol(),
@@ -212,11 +221,12 @@ final class ClearingHouse {
                 return false;
             }
             OpenOrder bid = order.buys() ? incoming : maker;
-            if (fill.buys()) {
-                unlock(maker, context);
-            }
-            payment = lock(bid.withCoins(0, cost(fill)), (order.buys() ? fill : order).owner(), context);
-            payment = payment.isDone() ? context.service(Ledger.class).release(bid.escrow(), command) : payment;
+            OpenOrder paid = bid.withCoins(0, cost(fill));
+            Ledger ledger = context.service(Ledger.class);
+            charge(order.buys() ? paid : maker);
+            payment = order.buys()
+                    ? ledger.pay(order.owner(), fill.owner(), paid.coinIds(), command)
+                    : ledger.releasePart(maker.escrow(), order.owner(), cost(fill), command);
             if (!payment.isDone()) {
                 return false;
             }
@@ -248,17 +258,6 @@ final class ClearingHouse {
             coinsMet += maker.coins().length();
         }
 
-        private void afterFill(LimitOrder fill) {
-            if (book.remainder(fill).isEmpty()) {
-                forget(fill.id());
-            } else if (fill.buys()) {
-                LedgerStatus locked = lock(open.get(fill.id()).orElseThrow(), NOBODY, context);
-                if (!locked.isDone()) {
-                    cancel(fill.id(), locked.name(), context);
-                }
-            }
-        }
-
         private Answer<Placement> rest(Placement placement) {
             Leases.Outcome<Long> place =
                     places.open(order.id(), order.owner(), command.agreedTimeMicros(), context::stake);
@@ -274,7 +273,7 @@ final class ClearingHouse {
                     incoming.withCoins(0, order.buys() ? cost(order.withQuantity(placement.remainder())) : 0);
             open.put(order.id(), resting.trimmed());
             check(open.size() == places.size(), "%s open orders have %s places", open.size(), places.size());
-            LedgerStatus locked = order.buys() ? lock(resting, NOBODY, context) : LedgerStatus.DONE;
+            LedgerStatus locked = order.buys() ? lock(resting, context) : LedgerStatus.DONE;
             return locked.isDone() ? Answer.done(placement) : Answer.refused(locked, "");
         }
     }

@@ -179,6 +179,25 @@ class StockExchangeTest {
     }
 
     @Test
+    void tradesNeedNoFreePlaceForAnEscrow() {
+        LedgerConfiguration twoPlaces = new LedgerConfiguration(
+                ISSUER.id(), 1_000_000, List.of(5L, 5_000L), new LedgerConfiguration.Budget(250, 1_000, 2, 9_000));
+        replica = ServiceHarness.with(Ledger.mount(twoPlaces), StockExchange.mount(ISSUER.id()));
+        replica.advanceTo(START_MICROS);
+        done(as(ISSUER).list(STOCK));
+        done(buy(ANN, 2, 10));
+        mint(ISSUER, 5_000, 1);
+        done(sell(ISSUER, 4, 10));
+        refused(LedgerStatus.TOO_MANY_ESCROWS, buy(BOB, 1, 1));
+
+        assertEquals(1, done(buy(BOB, 4, 1)).fills().size());
+        assertEquals(1, done(sell(ISSUER, 2, 3)).fills().size());
+        assertEquals(7, done(as(ANN).orders("KC", Side.BUY, 0)).get(0).quantity());
+        assertEquals(7 * 2 * 5, ledger().supply().escrowed());
+        assertEquals(5_000 + 4 * 5 + 3 * 2 * 5, ledger().balance(ISSUER.id()));
+    }
+
+    @Test
     void onlyValidListingsOfTheAuthorityCount() {
         refused(ExchangeStatus.ONLY_THE_AUTHORITY_LISTS, as(ANN).list(STOCK));
         refused(ExchangeStatus.STOCK_UNKNOWN, sell(ISSUER, 1, 1));

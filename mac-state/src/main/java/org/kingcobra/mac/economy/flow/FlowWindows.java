@@ -55,7 +55,7 @@ public final class FlowWindows<P extends Comparable<P>> {
     /**
      * The most money that can have gone from source to sink in time order. A party may store money for a later window,
      * but cannot pass it on in an earlier one. This is a maximum flow of the time-expanded network (Ford and Fulkerson,
-     * Constructing Maximal Dynamic Flows from Static Flows, 1958). It is checked against its cut.
+     * Constructing Maximal Dynamic Flows from Static Flows, 1958). It is checked to be feasible and to leave no augmenting path.
      *
      * @throws IllegalArgumentException unless source and sink are two of the parties
      */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.Rational;
 
@@ -29,6 +30,8 @@ import org.kingcobra.bft.model.Rational;
  *     potential(from) x multiplier is at most potential(to)
  */
 public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedMap<P, Rational> potentials) {
+    private static final double ROUNDING_MARGIN = 1 + 1e-12;
+
     /** An edge with the multiplier received / given. Both amounts are at least 1. Nodes are parties or goods. */
     public record Exchange<P>(P from, P to, long given, long received) {
         public Exchange {
@@ -75,7 +78,7 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
         List<Exchange<P>> rest = new ArrayList<>(exchanges);
         List<Cycle<P>> cycles = new ArrayList<>();
         SortedMap<P, Rational> potentials = new TreeMap<>();
-        for (Optional<Cycle<P>> found = search(rest, potentials); found.isPresent(); found = search(rest, potentials)) {
+        for (Optional<Cycle<P>> found = next(rest, potentials); found.isPresent(); found = next(rest, potentials)) {
             cycles.add(found.get());
             found.get().exchanges().forEach(rest::remove);
         }
@@ -84,17 +87,26 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
         return result;
     }
 
+    /** A search in doubles proposes a cycle, which is checked exactly. Only the exact search can say that there is none. */
+    private static <P extends Comparable<P>> Optional<Cycle<P>> next(
+            List<Exchange<P>> exchanges, Map<P, Rational> potentials) {
+        Map<P, Double> rough = new TreeMap<>();
+        potentials.clear();
+        return search(exchanges, exchange -> relaxRoughly(exchange, rough))
+                .filter(Cycle::isGainCycle)
+                .or(() -> search(exchanges, exchange -> relax(exchange, potentials)));
+    }
+
+    /** @param relaxation raises the potential at the end of an exchange, and returns whether it did */
     private static <P extends Comparable<P>> Optional<Cycle<P>> search(
-            List<Exchange<P>> exchanges, Map<P, Rational> best) {
-        best.clear();
+            List<Exchange<P>> exchanges, Predicate<Exchange<P>> relaxation) {
         Map<P, Exchange<P>> parents = new TreeMap<>();
         Optional<Cycle<P>> cycle = Optional.empty();
         boolean hasImproved = true;
         while (hasImproved && cycle.isEmpty()) {
             hasImproved = false;
             for (Exchange<P> exchange : exchanges) {
-                if (improves(exchange, best)) {
-                    best.put(exchange.to, reached(exchange, best));
+                if (relaxation.test(exchange)) {
                     parents.put(exchange.to, exchange);
                     hasImproved = true;
                 }
@@ -102,6 +114,23 @@ public record GainCycles<P extends Comparable<P>>(List<Cycle<P>> cycles, SortedM
             cycle = cycleOf(parents);
         }
         return cycle;
+    }
+
+    private static <P> boolean relaxRoughly(Exchange<P> exchange, Map<P, Double> potentials) {
+        double reached = potentials.getOrDefault(exchange.from, 1.0) * exchange.received / exchange.given;
+        boolean improves = reached > potentials.getOrDefault(exchange.to, 1.0) * ROUNDING_MARGIN;
+        if (improves) {
+            potentials.put(exchange.to, reached);
+        }
+        return improves;
+    }
+
+    private static <P> boolean relax(Exchange<P> exchange, Map<P, Rational> potentials) {
+        boolean improves = improves(exchange, potentials);
+        if (improves) {
+            potentials.put(exchange.to, reached(exchange, potentials));
+        }
+        return improves;
     }
 
     private static <P> Rational reached(Exchange<P> exchange, Map<P, Rational> potentials) {

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.mac.economy.price.FisherMarket.checkAmount;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -118,8 +119,9 @@ public final class BillOfMaterials {
     public SortedMap<String, Bounds> values() {
         Graph<Integer, DefaultEdge> usedBy = new DefaultDirectedGraph<>(DefaultEdge.class);
         numbers.values().forEach(usedBy::addVertex);
-        recipes.forEach(recipe ->
-                recipe.ingredients().keySet().forEach(name -> usedBy.addEdge(number(name), number(recipe.item()))));
+        recipes.forEach(recipe -> Maps.filterValues(recipe.ingredients(), quantity -> quantity > 0)
+                .keySet()
+                .forEach(name -> usedBy.addEdge(number(name), number(recipe.item()))));
         double[] lower = new double[recipes.size()];
         double[] width = new double[recipes.size()];
         ToDoubleFunction<Bounds> spread = cost -> cost.upper() - cost.lower();
@@ -152,7 +154,7 @@ public final class BillOfMaterials {
                 .mapToDouble(item -> oneLevel(item, cost, values))
                 .toArray());
         for (int i = 0; i < items.length; i++) {
-            values[items[i]] = solved[i];
+            values[items[i]] = solved[i] + 0.0; // no negative zero
         }
     }
 

@@ -47,6 +47,17 @@ class BillOfMaterialsProperties {
         assertEquals((Math.pow(arity, depth + 1) - 1) / (arity - 1), bill.estimate("node", depth, 1));
     }
 
+    @Example
+    void aQuantityOfZeroClosesNoCycle() {
+        Bounds free = new Bounds(0, 0);
+        BillOfMaterials bill = new BillOfMaterials(List.of(
+                new Recipe("i0", free, Map.of("i1", 2.0000000000000004E-4)),
+                new Recipe("i1", free, Map.of("i0", 200.00000000000003, "i2", 0.0)),
+                new Recipe(
+                        "i2", new Bounds(1_000, 1_000), Map.of("i0", 3333.3333333333335, "i1", 16.666666666666664))));
+        assertEquals(new Bounds(1_000, 1_000), bill.values().get("i2"));
+    }
+
     @Property(tries = 30)
     void boundsAreNestedAndEstimatesRiseToTheLeontiefSolution(@ForAll long seed) {
         Random random = new Random(seed);
