@@ -268,7 +268,7 @@ public final class ClientCore<C> {
                 outcome = Optional.of(finish(envelope.get()));
             }
         } else {
-            sent.answered(first).ifPresent(late -> late.collector().add(replica, reply));
+            sent.addLate(first, replica, reply);
         }
         // before the outcome, so that who has the reply finds the faults
         for (ReplicaFault fault : sent.faults(operation(first))) {

@@ -3,23 +3,23 @@ package org.kingcobra.bft.internal.client;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Limits;
 
 /** A client's envelopes that left: awaited, given up but still good for a retry, or answered. */
@@ -29,26 +29,30 @@ final class InFlight<C> {
      *
      * @param replies none where replicas do not agree
      * @param mayBeAskedFor whether somebody who was told nothing may ask again
+     * @param bytes what it takes once every replica has answered: the leaf of each, and what was read from one
      */
-    record Answered(ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor) {
+    record Answered(ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor, long bytes) {
         private static final int ANSWER_OVERHEAD_BYTES = 1_024;
         private static final int REPLY_OVERHEAD_BYTES = 64;
 
-        Answered {
-            replies = ImmutableList.copyOf(replies);
-        }
-
-        /** What it takes once every replica has answered: the leaf of each, and what was read from one. */
-        private long bytes() {
+        private static Answered of(ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor) {
             long leaf = collector.accepted().map(bytes -> (long) bytes.size()).orElse(0L);
-            return Math.max(collector.bytes(), (collector.replicas() + 1) * (leaf + ANSWER_OVERHEAD_BYTES))
+            long bytes = Math.max(collector.bytes(), (collector.replicas() + 1) * (leaf + ANSWER_OVERHEAD_BYTES))
                     + (long) REPLY_OVERHEAD_BYTES * replies.size();
+            return new Answered(collector, ImmutableList.copyOf(replies), mayBeAskedFor, bytes);
         }
     }
+
+    /** Late answers are awaited for so many of the newest envelopes. A replica that is down would fill the heap's share. */
+    static final int LATE_ENVELOPES_MAX = 1_024;
 
     private final TreeMap<Long, OutgoingEnvelope<C>> awaited = new TreeMap<>();
     private final TreeMap<Long, Answered> answered = new TreeMap<>();
 
+    /** The first operations of the envelopes that were answered last, oldest first. */
+    private final ArrayDeque<Long> recent = new ArrayDeque<>();
+
+    private long answeredBytes;
     /** How many of the awaited envelopes are not given up. */
     private int inFlight;
 
@@ -144,7 +148,31 @@ final class InFlight<C> {
         boolean mayBeAskedFor = envelope.isAbandoned() || hasExpired;
         inFlight -= envelope.isOverdue() ? 0 : 1;
         awaited.remove(envelope.firstOperation());
-        answered.put(envelope.firstOperation(), new Answered(envelope.collector(), replies, mayBeAskedFor));
+        keep(envelope.firstOperation(), Answered.of(envelope.collector(), replies, mayBeAskedFor));
+        recent.add(envelope.firstOperation());
+        if (recent.size() > LATE_ENVELOPES_MAX) {
+            forgetIf(recent.remove(), answer -> !answer.mayBeAskedFor());
+        }
+    }
+
+    /** Takes an answer to an envelope that needs no further one, if that is still kept. */
+    void addLate(long firstOperation, int replica, SignedReply reply) {
+        answered(firstOperation).ifPresent(late -> {
+            late.collector().add(replica, reply);
+            keep(firstOperation, Answered.of(late.collector(), late.replies(), late.mayBeAskedFor()));
+        });
+    }
+
+    private void keep(long firstOperation, Answered answer) {
+        Answered replaced = answered.put(firstOperation, answer);
+        answeredBytes += answer.bytes() - (replaced == null ? 0 : replaced.bytes());
+    }
+
+    private void forgetIf(long firstOperation, Predicate<Answered> condition) {
+        answered(firstOperation).filter(condition).ifPresent(gone -> {
+            answered.remove(firstOperation);
+            answeredBytes -= gone.bytes();
+        });
     }
 
     /** What the answers to an envelope prove, or make likely, and did not before. */
@@ -171,9 +199,7 @@ final class InFlight<C> {
 
     /** Forgets an envelope of which nothing more can be learned. */
     void forgetIfSettled(long firstOperation) {
-        answered(firstOperation)
-                .filter(answer -> answer.collector().hasHeardAll() && !answer.mayBeAskedFor())
-                .ifPresent(settled -> answered.remove(firstOperation));
+        forgetIf(firstOperation, answer -> answer.collector().hasHeardAll() && !answer.mayBeAskedFor());
     }
 
     void forEachInFlight(Consumer<OutgoingEnvelope<C>> visitor) {
@@ -183,21 +209,21 @@ final class InFlight<C> {
                 .forEach(visitor);
     }
 
-    /** Forgets the oldest envelopes that were answered, and the oldest that were given up, beyond so many bytes of each. */
-    void forgetBeyond(long bytes) {
-        forgetOldest(answered, answer -> true, Answered::bytes, bytes);
-        forgetOldest(awaited, OutgoingEnvelope::isOverdue, OutgoingEnvelope::memoryBytes, bytes);
-    }
-
-    /** The last one is kept whatever it takes. */
-    private static <T> void forgetOldest(
-            NavigableMap<Long, T> entries, Predicate<T> which, ToLongFunction<T> weight, long bytesMax) {
+    /**
+     * Forgets the oldest envelopes that were answered, and the oldest that were given up, beyond so many bytes of each.
+     * The last one of each is kept whatever it takes.
+     */
+    void forgetBeyond(long bytesMax) {
+        while (answeredBytes > bytesMax && answered.size() > 1) {
+            forgetIf(answered.firstKey(), answer -> true);
+        }
         long newerBytes = 0;
-        Iterator<T> newestFirst = entries.descendingMap().values().iterator();
+        Iterator<OutgoingEnvelope<C>> newestFirst =
+                awaited.descendingMap().values().iterator();
         while (newestFirst.hasNext()) {
-            T entry = newestFirst.next();
-            if (which.test(entry)) {
-                long bytes = newerBytes + weight.applyAsLong(entry);
+            OutgoingEnvelope<C> envelope = newestFirst.next();
+            if (envelope.isOverdue()) {
+                long bytes = newerBytes + envelope.memoryBytes();
                 if (newerBytes > 0 && bytes > bytesMax) {
                     newestFirst.remove();
                 }

@@ -69,6 +69,16 @@ public final class ReceivedAnswers {
         return byReplica.values().stream().flatMap(List::stream);
     }
 
+    long bytes() {
+        long bytes = 0;
+        for (List<ReplicaAnswer> own : byReplica.values()) {
+            for (ReplicaAnswer answer : own) {
+                bytes += answer.reply().getSerializedSize();
+            }
+        }
+        return bytes;
+    }
+
     /** The replicas that told such an answer. */
     Set<Integer> senders(Predicate<ReplicaAnswer> which) {
         return stream().filter(which).map(ReplicaAnswer::replica).collect(Collectors.toSet());

@@ -75,9 +75,7 @@ public final class ReplyCollector {
 
     /** The size of all answers that are kept, false ones included. */
     long bytes() {
-        return answers.stream()
-                .mapToLong(answer -> answer.reply().getSerializedSize())
-                .sum();
+        return answers.bytes();
     }
 
     /** The leaf that f+1 replicas signed. */
