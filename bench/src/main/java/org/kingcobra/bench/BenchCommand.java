@@ -56,7 +56,7 @@ final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "only these rows, or parts: transfers, durable, batch1000, batch100, pipelined, "
-                    + "closed, idle, circulation, fuse, capacity, checkpoint, ledger, endless, tls, join")
+                    + "closed, idle, circulation, fuse, capacity, checkpoint, ledger, endless, tls, async, join")
     private List<String> only = List.of();
 
     @Option(

@@ -18,6 +18,7 @@ import org.kingcobra.bench.measure.PacedLoad;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bench.report.TextTable;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.cli.ExitCode;
 import picocli.CommandLine.Command;
@@ -91,7 +92,7 @@ final class FaultsCommand implements Callable<Integer> {
         if (Ints.min(count, sigstopSeconds, loadPercent, warmupSeconds) < 1) {
             throw new ParameterException(spec.commandLine(), "expected a count, seconds and percent of at least 1");
         }
-        try (ProcessGroup group = new ProcessGroup(ProcessSection.class)) {
+        try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
             var unused = group.startAll();
             NumberedLoad numbers = new NumberedLoad(
                     Stream.generate(() -> group.client(Identities.generate(), ProcessSection.UNDER_FAULTS))

@@ -37,8 +37,8 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     static final ClientOptions UNDER_FAULTS =
             EchoLoad.PIPELINED.clientOptions().withTimeouts(ClientOptions.DEFAULT.retryMillis(), 180_000);
 
-    /** Each process compiles the code for itself, so they need longer than an embedded group. */
-    private static final int WARMUP_WINDOWS = 15;
+    /** Each process compiles the code for itself, so they need longer than an embedded group. For all rows together. */
+    private static final int WARMUP_WINDOWS = 45;
 
     private static final double SHARE_OF_PEAK = 0.6;
 
@@ -53,26 +53,26 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         return load.run(warmup.toNanos() / 3).perSecond();
     }
 
-    /** Loopback TLS beside an embedded group. Both sync their logs. */
-    static List<BenchRow> tls(Stage stage) {
+    /** Loopback TLS beside an embedded group. Without fsync, only the latency is measured. */
+    static List<BenchRow> tls(Stage stage, Durability durability) {
         ClientOptions options = EchoLoad.PIPELINED.clientOptions();
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup embedded = Replicas.embedded(
                         Stage.REPLICAS,
-                        stage.options(options).withFolder(folder.path(), Durability.DURABLE),
+                        stage.options(options).withFolder(folder.path(), durability),
                         EchoService.mount(),
                         Holders.ledger());
-                ProcessGroup processes = new ProcessGroup(ProcessSection.class)) {
+                ProcessGroup processes = new ProcessGroup(ProcessSection.class, durability)) {
             stage.report("starting four processes");
             var unused = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
-            List<Entrant> near = entrants("embedded-", embedded::client);
-            List<Entrant> far = entrants("tls-", identity -> processes.client(identity, options));
+            List<Entrant> near = entrants("embedded-", durability, embedded::client);
+            List<Entrant> far = entrants("tls-", durability, identity -> processes.client(identity, options));
             for (int i = 0; i < near.size(); i++) {
                 stage.report("warming up the four processes");
                 var unusedWindow = far.get(i)
                         .load()
-                        .run(WARMUP_WINDOWS * stage.scale().pace().windowNanos());
+                        .run(WARMUP_WINDOWS / near.size() * stage.scale().pace().windowNanos());
                 rows.addAll(stage.contest(near.get(i), far.get(i)));
             }
             rows.forEach(row -> noteTargets(stage, row));
@@ -80,11 +80,24 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         }
     }
 
-    private static List<Entrant> entrants(String prefix, Function<Identity, Client> connect) {
+    private static List<Entrant> entrants(String place, Durability durability, Function<Identity, Client> connect) {
+        String prefix = durability == Durability.ASYNC ? place + "async-" : place;
         List<Client> clients = Stream.generate(Identities::generate)
                 .limit(EchoLoad.CLIENTS)
                 .map(connect)
                 .toList();
+        Entrant latency = new Entrant(
+                prefix + "closed-1-0",
+                "closed loop, 1 client, " + durability,
+                "operations",
+                withoutCpu(new ClosedLoop(
+                        1,
+                        client -> clients.get(client)
+                                .execute(EchoService.TAG, ByteString.EMPTY)
+                                .orThrow())));
+        if (durability == Durability.ASYNC) {
+            return List.of(latency);
+        }
         Pipeline.Shape coalesced = TransferSection.COALESCED;
         return List.of(
                 new Entrant(
@@ -92,15 +105,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                         "pipelined, 1 operation a request, DURABLE",
                         "operations",
                         withoutCpu(new Pipeline(EchoLoad.PIPELINED.ours(), EchoSection.sending(clients, 0)))),
-                new Entrant(
-                        prefix + "closed-1-0",
-                        "closed loop, 1 client, DURABLE",
-                        "operations",
-                        withoutCpu(new ClosedLoop(
-                                1,
-                                client -> clients.get(client)
-                                        .execute(EchoService.TAG, ByteString.EMPTY)
-                                        .orThrow()))),
+                latency,
                 new Entrant(
                         prefix + "transfers-4000",
                         "transfers, 4000 in a signed envelope, DURABLE",
@@ -126,7 +131,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     private static void noteTargets(Stage stage, BenchRow row) {
-        if (row.name().equals("tls-closed-1-0")) {
+        if (row.name().matches("tls-.*closed-1-0")) {
             stage.note(Figure.of(
                             row.name() + ", median latency",
                             1e3 * row.latencyMillis(50).orElseThrow(),
@@ -144,7 +149,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
 
     /** A follower loses its folder and joins again, while random coins move at 60 % of the peak. */
     static List<BenchRow> join(Stage stage) {
-        try (ProcessGroup group = new ProcessGroup(ProcessSection.class)) {
+        try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
             stage.report("starting four processes, and minting");
             var unused = group.startAll();
             Pipeline.Shape shape = TransferSection.COALESCED;

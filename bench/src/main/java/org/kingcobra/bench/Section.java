@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bft.Durability;
 
 /** The parts of the table, in the order in which they are measured: latency comes after the loads that get its code compiled. */
 enum Section {
@@ -23,6 +24,7 @@ enum Section {
     LEDGER("jmh-transfer|ours-snapshot"),
     ENDLESS("ours-endless"),
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
+    ASYNC("(embedded|tls)-async-closed-1-0"),
     JOIN("ours-join");
 
     private final String rows;
@@ -51,7 +53,8 @@ enum Section {
             case CHECKPOINT -> new CapacitySection(stage).checkpoints();
             case LEDGER -> LedgerSection.run(stage);
             case ENDLESS -> new EndlessSection(stage).run();
-            case TLS -> ProcessSection.tls(stage);
+            case TLS -> ProcessSection.tls(stage, Durability.DURABLE);
+            case ASYNC -> ProcessSection.tls(stage, Durability.ASYNC);
             case JOIN -> ProcessSection.join(stage);
             case FUSE -> new FuseSection().run(stage);
             case CAPACITY -> new CapacitySection(stage).run();

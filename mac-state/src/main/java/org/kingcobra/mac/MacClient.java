@@ -72,22 +72,29 @@ public final class MacClient {
 
     /** Handles of all free coins that the ledger says are mine, but for those in payments that have no answer yet. */
     public CompletableFuture<List<MacCoin>> coins() {
-        return coinsFrom(1, new ArrayList<>());
+        return coinsWorth(Long.MAX_VALUE);
     }
 
-    private CompletableFuture<List<MacCoin>> coinsFrom(long serial, List<MacCoin> found) {
+    /** As {@link #coins()}, but stops after the page at which they are worth at least so much. */
+    public CompletableFuture<List<MacCoin>> coinsWorth(long amount) {
+        return coinsFrom(1, amount, new ArrayList<>());
+    }
+
+    private CompletableFuture<List<MacCoin>> coinsFrom(long serial, long amount, List<MacCoin> found) {
         return ask(LedgerCommands.holdings(id(), serial), HoldingsReply.parser(), reply -> reply)
                 .thenCompose(answer -> {
                     HoldingsReply reply = answer.orThrow();
+                    long lacking = amount;
                     for (int i = 0; i < reply.getCoinsCount(); i++) {
                         CoinId coin = new CoinId(reply.getCoins(i));
                         if (!purse.isInUse(coin)) {
                             found.add(new MacCoin(this, coin, reply.getDenominations(i), reply.getHops(i)));
+                            lacking -= reply.getDenominations(i);
                         }
                     }
-                    return reply.getNextSerial() == 0
+                    return reply.getNextSerial() == 0 || lacking <= 0
                             ? CompletableFuture.completedFuture(List.copyOf(found))
-                            : coinsFrom(reply.getNextSerial(), found);
+                            : coinsFrom(reply.getNextSerial(), lacking, found);
                 });
     }
 

@@ -161,5 +161,8 @@ class MacClientTest {
         cast.done(MINT, LedgerCommands.mint(1, 2 * LedgerQueries.ASKED_MAX + 5, CAROL.id()));
         assertEquals(
                 2 * LedgerQueries.ASKED_MAX + 5, purse(CAROL).coins().join().size());
+        assertEquals(
+                2 * LedgerQueries.ASKED_MAX,
+                purse(CAROL).coinsWorth(LedgerQueries.ASKED_MAX + 1).join().size());
     }
 }

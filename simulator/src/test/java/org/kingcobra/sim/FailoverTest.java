@@ -38,13 +38,11 @@ class FailoverTest {
         int restores;
 
         Run(long seed, int replicas, OrderSettings settings, int operations) {
-            group = new SimGroup(
-                    seed,
-                    new SimGroup.Shape(
-                            replicas,
-                            new NumberedOperations(replicas, 1, operations),
-                            ClientPace.of(0, settings),
-                            settings));
+            this(seed, replicas, settings, new NumberedOperations(replicas, 1, operations));
+        }
+
+        Run(long seed, int replicas, OrderSettings settings, NumberedOperations load) {
+            group = new SimGroup(seed, new SimGroup.Shape(replicas, load, ClientPace.of(0, settings), settings));
             hints = new ShellHints(group);
             checks = new RunChecks(group);
             group.observe(checks);
@@ -140,6 +138,18 @@ class FailoverTest {
         long perfect = pauseMillis("stall, known at once", 4, FAST, stall.andThen(run -> run.hints.closeLinksOf(0)));
         assertTrue(pauseMillis("stall", 4, FAST, stall) - perfect < 115);
         assertTrue(pauseMillis("stall, ping timeout 8 ms", 4, FAST.withPingTimeoutMicros(8_000), stall) - perfect < 20);
+    }
+
+    /** As behind a firewall. The leader is correct, and stays. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 32})
+    void clientsThatCannotReachTheLeaderAreServedThroughTheFollowers(int cutOff) {
+        Run run = new Run(1, 4, FAST, new NumberedOperations(4, 32, 20));
+        run.group.network().setReachability((from, to) -> to != 0 || from < 4 || from >= 4 + cutOff);
+        run.finish();
+        System.out.println(cutOff + " of 32 clients cut off: done after " + run.answeredMicros / 1_000 + " ms");
+        assertEquals(0, run.regency());
+        assertTrue(run.answeredMicros < 20 * 150_000, () -> run.answeredMicros + " us");
     }
 
     /** The group needs the votes of replica 1 once replica 3 is gone. */

@@ -29,13 +29,14 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.Condition;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.Identity;
 
-/** Four processes of {@code kingcobra replica} on loopback, with TLS and fsync. Signals need a POSIX shell. */
+/** Four processes of {@code kingcobra replica} on loopback, with TLS. Signals need a POSIX shell. */
 public final class ProcessGroup implements AutoCloseable {
     public static final int REPLICAS = 4;
 
@@ -55,11 +56,13 @@ public final class ProcessGroup implements AutoCloseable {
     private final int[] starts = new int[REPLICAS];
     private final Thread onExit = new Thread(this::remove);
     private final Class<? extends Supplier<List<Mount>>> services;
+    private final Durability durability;
     private final GroupConfig config;
 
     /** Writes the group's files. No process runs before {@link #startAll}. */
-    public ProcessGroup(Class<? extends Supplier<List<Mount>>> services) {
+    public ProcessGroup(Class<? extends Supplier<List<Mount>>> services, Durability durability) {
         this.services = services;
+        this.durability = durability;
         this.config = GroupConfig.create(folder.path(), freeAddresses());
         Runtime.getRuntime().addShutdownHook(onExit);
     }
@@ -113,6 +116,7 @@ public final class ProcessGroup implements AutoCloseable {
         command.addAll(
                 List.of("--config", folder.path().resolve(GroupConfig.FILE_NAME).toString(), "--id", "" + id));
         command.addAll(List.of("--data", data(id).toString(), "--service", services.getName()));
+        command.addAll(List.of("--durability", durability.name()));
         starts[id]++;
         processes.put(id, launch(id, command));
     }

@@ -189,7 +189,12 @@ final class Interpreter {
     }
 
     private List<MacCoin> coinsWorth(long amount) {
-        List<MacCoin> coins = amount == 0 ? List.of() : ask(ledger.coins());
+        List<MacCoin> first = amount == 0 ? List.of() : ask(ledger.coinsWorth(amount));
+        return CoinSelection.exactly(amount, first, MacCoin::denomination)
+                .orElseGet(() -> select(amount, ask(ledger.coins())));
+    }
+
+    private static List<MacCoin> select(long amount, List<MacCoin> coins) {
         long balance = coins.stream().mapToLong(MacCoin::denomination).sum();
         if (balance < amount) {
             throw new RefusedException("BALANCE_TOO_LOW needs " + amount + ", has " + balance);

@@ -43,14 +43,10 @@ class ClientFloodTest implements TransportHandler {
         Address address = FreeAddresses.next();
         TlsContexts tls = new TlsContexts(Digest.ZERO, Identities.generate(), Optional.empty());
         var settings = new Transport.Settings(
-                "replica",
-                List.of(Lane.ORDER_LANE),
-                new ReplicaOptions.ConnectionLimits(120_000, 32, 32, 32),
-                1_024,
-                64 << 20);
+                "replica", List.of(Lane.ORDER_LANE), new ReplicaOptions.ConnectionLimits(120_000, 32, 32, 32), 1_024);
         ByteString flood =
                 ByteString.copyFrom(Collections.nCopies(FRAMES, Intruder.frame(FrameKind.REQUEST, ByteString.EMPTY)));
-        try (NetworkThreads threads = new NetworkThreads();
+        try (NetworkThreads threads = new NetworkThreads(64 << 20);
                 Transport transport = new Transport(threads, tls, settings, this);
                 Closer clients = Closer.create()) {
             transport.bind(new InetSocketAddress(address.host(), address.port()));

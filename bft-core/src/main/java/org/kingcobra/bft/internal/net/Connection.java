@@ -179,7 +179,7 @@ public final class Connection {
 
     private void hold(long bytes) {
         heldBytes.addAndGet(bytes);
-        transport.memory.hold(bytes);
+        transport.threads.memory.hold(bytes);
     }
 
     /** Small frames share a TLS record and a system call. Large ones are copied in slices, as the socket takes them. */

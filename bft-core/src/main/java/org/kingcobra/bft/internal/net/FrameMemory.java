@@ -2,24 +2,25 @@ package org.kingcobra.bft.internal.net;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds the memory for the unsent and partly received frames of one transport. */
+/** Bounds the memory for the unsent and partly received frames of all connections of one event loop. */
 final class FrameMemory {
+    /** The open ones. For the event loop only. */
+    final Set<Connection> connections = new LinkedHashSet<>();
+
     private final long bytesMax;
-    private final Set<Connection> connections;
     private final Executor loop;
     private final AtomicLong heldBytes = new AtomicLong();
     private final AtomicBoolean isShedding = new AtomicBoolean();
 
-    /** The set holds the open connections, and is read on the event loop only. */
-    FrameMemory(long bytesMax, Set<Connection> connections, Executor loop) {
+    FrameMemory(long bytesMax, Executor loop) {
         this.bytesMax = bytesMax;
-        this.connections = connections;
         this.loop = loop;
     }
 

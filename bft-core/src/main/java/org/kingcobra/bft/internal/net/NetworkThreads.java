@@ -35,11 +35,15 @@ public final class NetworkThreads implements AutoCloseable {
 
     final Resolver resolver;
 
-    public NetworkThreads() {
-        this(InetAddress::getAllByName);
+    final FrameMemory memory;
+
+    /** @param heldBytesMax memory for the unsent and partly received frames of all its transports together */
+    public NetworkThreads(long heldBytesMax) {
+        this(heldBytesMax, InetAddress::getAllByName);
     }
 
-    NetworkThreads(Resolver resolver) {
+    NetworkThreads(long heldBytesMax, Resolver resolver) {
+        this.memory = new FrameMemory(heldBytesMax, this::execute);
         this.resolver = resolver;
     }
 

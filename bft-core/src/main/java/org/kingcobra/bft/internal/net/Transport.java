@@ -59,16 +59,13 @@ public final class Transport implements AutoCloseable {
      * @param name of its owner, for the log
      * @param lanes what it dials to each replica
      * @param clientFrameBytesMax the largest frame from a client
-     * @param heldBytesMax memory for the unsent and partly received frames of all connections
      */
-    public record Settings(
-            String name, List<Lane> lanes, ConnectionLimits limits, int clientFrameBytesMax, long heldBytesMax) {}
+    public record Settings(String name, List<Lane> lanes, ConnectionLimits limits, int clientFrameBytesMax) {}
 
     final NetworkThreads threads;
     final TlsContexts tls;
     final TransportHandler handler;
     int pausedClients;
-    final FrameMemory memory;
     private final Settings settings;
     private final ConnectionQuotas quotas;
     private final LinkLog log;
@@ -87,7 +84,6 @@ public final class Transport implements AutoCloseable {
         this.settings = settings;
         this.handler = handler;
         this.quotas = new ConnectionQuotas(settings.limits);
-        this.memory = new FrameMemory(settings.heldBytesMax, connections, this::execute);
         this.log = new LinkLog(settings.name);
     }
 
@@ -238,6 +234,7 @@ public final class Transport implements AutoCloseable {
     private void begin(Connection connection, boolean hasRoom) {
         if (hasRoom && !isClosed) {
             connections.add(connection);
+            threads.memory.connections.add(connection);
             connection.start();
         } else {
             connection.close("too many handshakes");
@@ -316,6 +313,7 @@ public final class Transport implements AutoCloseable {
 
     void closed(Connection connection, String reason) {
         connections.remove(connection);
+        threads.memory.connections.remove(connection);
         quotas.closed(connection);
         PeerLink link = connection.link;
         if (isClosed) {

@@ -65,7 +65,7 @@ final class OrderState {
 
     private void configure() {
         isVoter = votesIn(membership.configuration());
-        pool.resize(membership.size().n());
+        pool.awaited.resize(membership.size().n());
     }
 
     private boolean votesIn(Configuration configuration) {
@@ -182,7 +182,7 @@ final class OrderState {
 
     /** Since when it waits for an envelope, for a sequence that it has voted on, or for the end of a membership. */
     OptionalLong waitingSinceMicros() {
-        long since = pool.oldestMicros().orElse(Long.MAX_VALUE);
+        long since = pool.awaited.oldestMicros().orElse(Long.MAX_VALUE);
         for (Instance instance : instances.after(instances.executed())) {
             since = instance.isVotedOn() ? Math.min(since, instance.votedMicros()) : since;
         }

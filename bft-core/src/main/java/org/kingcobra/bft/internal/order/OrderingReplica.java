@@ -71,6 +71,7 @@ public final class OrderingReplica {
         wasSynced = state.regencies.isSynced();
         Optional<Refusal> ofThisStep = state.refusal;
         detector.onRegency();
+        timers.forwarding.onRegency();
         early.take().forEach(eventHandlers::received);
         if (wasSynced) {
             fetching.onRegencyStarted();
@@ -130,6 +131,7 @@ public final class OrderingReplica {
         detector.onProgress();
         state.instances.find(done.sequence()).flatMap(Instance::decidedBatch).ifPresent(batch -> {
             admitting.onExecuted(batch, done.waitingOn());
+            timers.forwarding.onExecuted(batch);
             state.pool.ordered(batch, state.nowMicros);
             state.pool.remove(batch, done.waitingOn(), state.validation);
         });

@@ -9,14 +9,12 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -36,23 +34,30 @@ final class PendingPool {
         }
     }
 
-    private static final class Pending {
+    /** An envelope in the pool. */
+    static final class Pending {
         final ByteString envelope;
         final Digest digest;
-        Turn turn;
+        final long weight;
         Origin origin;
-        boolean proposed;
         long arrivedMicros;
-        /** Of those that this replica waits for. */
+        /** Among those that are awaited, or -1. */
         long place = -1;
 
         long sinceMicros;
+        private Turn turn;
+        private boolean proposed;
 
-        Pending(Origin origin, ByteString envelope, Digest digest, Turn turn) {
+        private Pending(Origin origin, ByteString envelope, Digest digest, long weight, Turn turn) {
             this.origin = origin;
             this.envelope = envelope;
             this.digest = digest;
+            this.weight = weight;
             this.turn = turn;
+        }
+
+        long arrival() {
+            return turn.arrival();
         }
     }
 
@@ -62,42 +67,27 @@ final class PendingPool {
     /** What may wait altogether, in bytes of envelopes. */
     static final long BYTES_MAX = 256L << 20;
 
+    final Awaited awaited;
+
     private final OrderSettings settings;
     private final int me;
     private final Map<Digest, Pending> pending = new LinkedHashMap<>();
     private final TreeMap<Long, Pending> byArrival = new TreeMap<>();
     private final TreeMap<Turn, Pending> byTurn = new TreeMap<>();
-    /**
-     * Envelopes that run the leader timer, oldest first. Only those that came from their clients do. A faulty replica
-     * could otherwise forward one to have the leader blamed.
-     */
-    private final TreeMap<Long, Pending> awaited = new TreeMap<>();
-
     private final Shares shares = new Shares();
-    /** Of those awaited. */
-    private final Shares awaitedShares = new Shares();
-
     private final Forwards forwards = new Forwards();
     private final Backlog backlog;
-    private int others;
-    private long awaitedWeights;
     private long weights;
     private long arrivals;
     /** Whether the next batch is of those whose turn it is, and not of the oldest. */
     private boolean takesTurns;
 
-    /** Awaited envelopes before this place were forwarded in this regency. */
-    private long notForwarded;
-
     PendingPool(OrderSettings settings, int me, int replicas) {
         this.settings = settings;
         this.me = me;
         this.backlog = new Backlog(settings, unit());
-        resize(replicas);
-    }
-
-    void resize(int replicas) {
-        others = Math.max(1, replicas - 1);
+        this.awaited = new Awaited(backlog, pending::get);
+        awaited.resize(replicas);
     }
 
     /** Whether the group can order one more envelope in time. The largest user makes room for smaller ones. */
@@ -111,7 +101,7 @@ final class PendingPool {
      */
     void dropAbandonedFor(ByteString request, long nowMicros) {
         long weight = weight(request);
-        boolean canAwait = awaited.isEmpty() || awaitedWeights + weight <= backlog.bytesMaxOfOne(others);
+        boolean canAwait = awaited.hasRoom(weight);
         int before = -1;
         while (before != pending.size() && !hasRoom(weight, Math.min(BYTES_MAX, backlog.bytesMax()))) {
             before = pending.size();
@@ -133,6 +123,7 @@ final class PendingPool {
                     origin,
                     envelope,
                     digest,
+                    weight,
                     new Turn(shares.of(origin.client()).size(), arrivals++));
             news.arrivedMicros = nowMicros;
             if (origin.via() != me) {
@@ -145,41 +136,9 @@ final class PendingPool {
             weights += weight;
         }
         Optional.ofNullable(pending.get(digest))
-                .filter(waiting -> origin.via() == me && waiting.place < 0 && mayAwait(origin.client(), weight))
-                .ifPresent(waiting -> await(waiting, origin, nowMicros));
+                .filter(waiting -> origin.via() == me && waiting.place < 0)
+                .ifPresent(waiting -> awaited.offer(waiting, origin, nowMicros));
         return pending.containsKey(digest);
-    }
-
-    /**
-     * The leader may not have what is awaited here, and nobody is to be late with more than it can order in time. What is pending and not
-     * awaited is ordered like the rest, and awaited when its client sends it again.
-     */
-    private boolean mayAwait(ClientId client, long weight) {
-        long max = backlog.bytesMaxOfOne(others);
-        Optional<Digest> newest = Optional.empty();
-        do {
-            newest.map(pending::get).ifPresent(this::awaitNoMore);
-            newest = awaitedWeights + weight <= max ? Optional.empty() : awaitedShares.toMakeRoomFor(client, weight);
-        } while (newest.isPresent());
-        return awaited.isEmpty() || awaitedWeights + weight <= max;
-    }
-
-    private void await(Pending brought, Origin origin, long nowMicros) {
-        brought.origin = origin;
-        brought.place = arrivals++;
-        brought.sinceMicros = nowMicros;
-        awaited.put(brought.place, brought);
-        long weight = weight(brought.envelope);
-        awaitedShares.add(origin.client(), brought.place, new Shares.Part(brought.digest, weight));
-        awaitedWeights += weight;
-    }
-
-    private void awaitNoMore(Pending brought) {
-        if (awaited.remove(brought.place) != null) {
-            awaitedShares.remove(brought.origin.client(), brought.place);
-            awaitedWeights -= weight(brought.envelope);
-            brought.place = -1;
-        }
     }
 
     /** The signer of a pending envelope. */
@@ -225,10 +184,10 @@ final class PendingPool {
     }
 
     private void left(Pending gone) {
-        weights -= weight(gone.envelope);
+        weights -= gone.weight;
         byArrival.remove(gone.turn.arrival());
         byTurn.remove(gone.turn);
-        awaitNoMore(gone);
+        awaited.remove(gone);
         forwards.remove(gone.digest);
         shares.remove(gone.origin.client(), gone.turn.arrival());
     }
@@ -237,13 +196,17 @@ final class PendingPool {
         return pending.size();
     }
 
-    /** Since when the oldest waits that a client has brought here. */
-    OptionalLong oldestMicros() {
-        return sinceMicros(awaited.firstEntry());
-    }
-
-    private static OptionalLong sinceMicros(Map.@Nullable Entry<Long, Pending> waiting) {
-        return waiting == null ? OptionalLong.empty() : OptionalLong.of(waiting.getValue().sinceMicros);
+    /** When the first envelope of a batch arrived; empty if one of them never did. */
+    OptionalLong firstArrivalMicros(Batch batch) {
+        long first = Long.MAX_VALUE;
+        for (Digest digest : batch.digests()) {
+            Pending found = pending.get(digest);
+            if (found == null) {
+                return OptionalLong.empty();
+            }
+            first = Math.min(first, found.arrivedMicros);
+        }
+        return batch.isEmpty() ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
     /** Whether so many envelopes wait for a proposal, or enough for a full batch. */
@@ -315,34 +278,16 @@ final class PendingPool {
         return candidates.isEmpty() ? Batch.EMPTY : Batch.of(candidates, digests);
     }
 
-    /** Since when the oldest waits of which the leader has not been told in this regency. */
-    OptionalLong oldestNotForwardedMicros() {
-        return sinceMicros(awaited.ceilingEntry(notForwarded));
-    }
-
-    /** Those that wait for so long and were not forwarded in this regency; each is named once. */
-    List<ByteString> toForward(LongPredicate waitingSince) {
-        List<ByteString> late = new ArrayList<>();
-        for (Pending next : awaited.tailMap(notForwarded).values()) {
-            if (!waitingSince.test(next.sinceMicros)) {
-                break; // nor do those that came later
-            }
-            late.add(next.envelope);
-            notForwarded = next.place + 1;
-        }
-        return late;
-    }
-
     /** A new regency: what was proposed in the last one may be proposed again, and its leader may lack everything. */
     void startOver() {
-        notForwarded = 0;
+        awaited.startOver();
         pending.values().forEach(next -> next.proposed = false);
     }
 
     /** A batch was executed: that is how fast the group is. */
     void ordered(Batch executed, long nowMicros) {
         long bytes = executed.envelopes().stream().mapToLong(this::weight).sum();
-        backlog.ordered(bytes, nowMicros - oldestMicros().orElse(nowMicros), nowMicros);
+        backlog.ordered(bytes, nowMicros - awaited.oldestMicros().orElse(nowMicros), nowMicros);
     }
 
     /**
@@ -373,13 +318,13 @@ final class PendingPool {
      * time would take as long as who fills the pool wants; the rest is found when it would be proposed.
      */
     void forgetSpent(Validation validation) {
-        forgetSpent(byArrival, validation);
-        forgetSpent(awaited, validation);
+        forgetSpent(() -> Optional.ofNullable(byArrival.firstEntry()).map(Map.Entry::getValue), validation);
+        forgetSpent(awaited::oldest, validation);
     }
 
-    private void forgetSpent(NavigableMap<Long, Pending> waiting, Validation validation) {
-        while (!waiting.isEmpty() && isSpent(waiting.firstEntry().getValue(), validation)) {
-            remove(waiting.firstEntry().getValue().digest);
+    private void forgetSpent(Supplier<Optional<Pending>> oldest, Validation validation) {
+        while (oldest.get().filter(next -> isSpent(next, validation)).isPresent()) {
+            remove(oldest.get().orElseThrow().digest);
         }
     }
 

@@ -1,10 +1,11 @@
 package org.kingcobra.bft.internal.order;
 
-import com.google.protobuf.ByteString;
 import java.util.OptionalLong;
 
 /** What happens because time passes (rule 7). Source: Castro and Liskov, OSDI 1999, section 4.5.2. */
 final class Timers {
+    final Forwarding forwarding;
+
     private final OrderState state;
     private final LeaderTimeout timeout;
     private final LeaderChange leaderChange;
@@ -23,6 +24,7 @@ final class Timers {
         this.leaderChange = leaderChange;
         this.fetching = fetching;
         this.detector = detector;
+        this.forwarding = new Forwarding(state, timeout);
     }
 
     /** This incarnation has the newest state, so it may ask to rejoin (rule 11). */
@@ -41,7 +43,7 @@ final class Timers {
             timeout.backOff();
             leaderChange.suspectLeader();
         }
-        forwardWhatIsLate();
+        forwarding.tick();
         if (state.nowMicros >= timeout.tellAtMicros(isBusy(state.waitingSinceMicros()))) {
             timeout.told(state.nowMicros);
             fetching.onStatusTimer();
@@ -52,7 +54,7 @@ final class Timers {
     long nextWakeMicros() {
         OptionalLong waiting = state.waitingSinceMicros();
         long suspicionMicros = detector.nextWakeMicros(waiting, nextSuspicionMicros(waiting));
-        return Math.min(timeout.tellAtMicros(isBusy(waiting)), Math.min(suspicionMicros, nextForwardMicros()));
+        return Math.min(timeout.tellAtMicros(isBusy(waiting)), Math.min(suspicionMicros, forwarding.nextWakeMicros()));
     }
 
     private long nextSuspicionMicros(OptionalLong waiting) {
@@ -62,16 +64,6 @@ final class Timers {
             return timeout.startByMicros();
         }
         return waiting.isPresent() ? timeout.suspectAtMicros(waiting.getAsLong()) : Long.MAX_VALUE;
-    }
-
-    private long nextForwardMicros() {
-        OptionalLong oldest = mayForward() ? state.pool.oldestNotForwardedMicros() : OptionalLong.empty();
-        return oldest.isPresent() ? timeout.forwardAtMicros(oldest.getAsLong()) : Long.MAX_VALUE;
-    }
-
-    /** Also who votes no more in the regency: the others may go on in it. */
-    private boolean mayForward() {
-        return state.takesPart() && state.regencies.isSynced() && !state.leads();
     }
 
     private boolean isBusy(OptionalLong waiting) {
@@ -100,16 +92,6 @@ final class Timers {
     private void askForSeat() {
         if (!state.isSeated() && mayRejoin && state.mayAskForSeat()) {
             state.emit(new Effect.Rejoin(state.incarnation()));
-        }
-    }
-
-    /** On half the timeout of an envelope: forward it to the leader, which may never have seen it. */
-    private void forwardWhatIsLate() {
-        if (mayForward()) {
-            for (ByteString envelope :
-                    state.pool.toForward(since -> timeout.forwardAtMicros(since) <= state.nowMicros)) {
-                state.send(state.regencies.leader(), new Message.Forward(envelope));
-            }
         }
     }
 

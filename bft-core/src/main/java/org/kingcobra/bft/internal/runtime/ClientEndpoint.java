@@ -86,8 +86,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         this.transport = new Transport(
                 threads.network(),
                 tls,
-                new Transport.Settings(
-                        identity.id().toString(), List.of(lane), ConnectionLimits.DEFAULT, 0, heap.frames()),
+                new Transport.Settings(identity.id().toString(), List.of(lane), ConnectionLimits.DEFAULT, 0),
                 this);
     }
 

@@ -12,10 +12,8 @@ record ClientThreads(NetworkThreads network, Workers workers, Room room) {
 
     static synchronized ClientThreads acquire() {
         if (shared == null) {
-            shared = new ClientThreads(
-                    new NetworkThreads(),
-                    new Workers(),
-                    new Room(HeapShares.ofThisMachine(1).operations()));
+            HeapShares heap = HeapShares.ofThisMachine(1);
+            shared = new ClientThreads(new NetworkThreads(heap.frames()), new Workers(), new Room(heap.operations()));
         }
         USERS.incrementAndGet();
         return shared;

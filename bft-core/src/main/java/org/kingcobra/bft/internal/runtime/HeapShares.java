@@ -58,7 +58,7 @@ record HeapShares(long heapBytes, int replicas) {
         return heapBytes / 16 / replicas;
     }
 
-    /** Unsent and partly received frames of one transport. A few of the largest always fit. */
+    /** Unsent and partly received frames of one replica, or of all remote clients. A few of the largest always fit. */
     long frames() {
         return Math.max(BASE_BYTES, heapBytes / 8);
     }

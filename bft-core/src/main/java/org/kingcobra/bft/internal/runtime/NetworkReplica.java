@@ -63,7 +63,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private final BootWitness boots;
     private final UnaryOperator<Links> wrapper;
     private final ReplicaClocks clock;
-    private final NetworkThreads threads = new NetworkThreads();
+    private final NetworkThreads threads =
+            new NetworkThreads(HeapShares.ofThisMachine(1).frames());
     private final Workers workers = new Workers();
     private final Executor bootWork = MoreExecutors.newSequentialExecutor(workers);
     private final AtomicBoolean isStopping = new AtomicBoolean();
@@ -90,8 +91,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 "replica " + member.seat(),
                 List.of(Lane.ORDER_LANE, Lane.STATE_LANE),
                 limits,
-                Math.max(config.rules().envelopeBytesMax(), 2 * Limits.UNORDERED_QUERY_BYTES_MAX),
-                HeapShares.ofThisMachine(1).frames());
+                Math.max(config.rules().envelopeBytesMax(), 2 * Limits.UNORDERED_QUERY_BYTES_MAX));
         this.boots = boots;
         this.endpoint = new ReplicaEndpoint(
                 config, member, setup, workers, this, handler -> new Transport(threads, tls, settings, handler));

@@ -52,8 +52,8 @@ class TransportIT {
 
     private final Map<String, InetAddress> names =
             new ConcurrentHashMap<>(Map.of("localhost", InetAddress.getLoopbackAddress()));
-    private final NetworkThreads threads = new NetworkThreads(
-            host -> new InetAddress[] {Optional.ofNullable(names.get(host)).orElseThrow(UnknownHostException::new)});
+    private final NetworkThreads threads = new NetworkThreads(8 << 20, host ->
+            new InetAddress[] {Optional.ofNullable(names.get(host)).orElseThrow(UnknownHostException::new)});
     private final List<Transport> opened = new ArrayList<>();
     private volatile Instant now = Instant.now();
 
@@ -71,7 +71,7 @@ class TransportIT {
                     threads,
                     new TlsContexts(GROUP, identity, Optional.empty(), () -> now, provider),
                     new Transport.Settings(
-                            "side", List.of(Lane.ORDER_LANE), new ConnectionLimits(600_000, 8, 8, 8), 1 << 10, 8 << 20),
+                            "side", List.of(Lane.ORDER_LANE), new ConnectionLimits(600_000, 8, 8, 8), 1 << 10),
                     this);
             opened.add(transport);
             transport.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port()));
@@ -219,6 +219,30 @@ class TransportIT {
         });
         assertEquals(1, slow.frames.size());
         await().until(() -> link.heldBytes() == 0);
+    }
+
+    /** An application may have any number of clients, and one slow replica reads from none. */
+    @Test
+    void transportsOfOneEventLoopShareTheirMemory() throws IOException {
+        List<Connection> links = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            Side sender = side();
+            Side slow = side();
+            slow.reading = new CompletableFuture<>();
+            pair(sender, slow);
+            links.add(sender.link());
+        }
+        ByteString frame = ByteString.copyFrom(new byte[1 << 20]);
+        for (Connection link : links) {
+            await().until(() -> {
+                boolean holdsOverHalf = link.heldBytes() > 5 << 20;
+                if (!holdsOverHalf) {
+                    link.send(FrameKind.ORDERING, frame);
+                }
+                return holdsOverHalf || !links.stream().allMatch(Connection::isOpen);
+            });
+        }
+        await().until(() -> links.stream().filter(Connection::isOpen).count() == 1);
     }
 
     @Test

@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.order.Scene.said;
 
 import com.google.protobuf.ByteString;
@@ -28,6 +30,34 @@ class FastFailoverTest {
         assertEquals(List.of(), said(scene.hear(3, new Message.Suspect(0, 0))));
         assertEquals(List.of("WRITE 0.1"), said(scene.hear(0, Scene.propose(0, 1, Scene.ONE))));
         assertEquals(List.of("STOP 1.0"), said(scene.hear(1, new Message.Suspect(0, 0))));
+    }
+
+    @Test
+    void anIdleLeaderGetsARequestEarlyAndOnceMoreHalfWay() {
+        Scene scene = replica(2);
+        scene.submit("one");
+        assertEquals(
+                List.of(false, true, false, true, false),
+                Stream.of(60, 70, 400, 510, 600)
+                        .map(micros -> said(scene.tickAt(micros)).contains("Forward >0"))
+                        .toList());
+    }
+
+    /** Otherwise an overloaded leader would get each request n times. */
+    @Test
+    void aBusyLeaderGetsARequestOnlyAfterTwoBatchesOfLaterOnes() {
+        Scene scene = replica(2);
+        scene.submit("skipped");
+        scene.hear(0, Scene.propose(0, 1, Scene.batch("a")));
+        assertFalse(said(scene.tickAt(200)).contains("Forward >0"));
+        scene.submit("a");
+        scene.submit("b");
+        scene.decides(1, Scene.batch("a"));
+        scene.executes(1);
+        assertFalse(said(scene.tickAt(210)).contains("Forward >0"));
+        scene.decides(2, Scene.batch("b"));
+        scene.executes(2);
+        assertTrue(said(scene.tickAt(220)).contains("Forward >0"));
     }
 
     @Test

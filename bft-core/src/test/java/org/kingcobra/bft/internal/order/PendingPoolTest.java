@@ -100,7 +100,7 @@ class PendingPoolTest {
         List<Digest> waitingOn =
                 List.of(Digest.of(envelope("2")), Digest.of(envelope("3")), Digest.of(envelope("nobody's")));
         pool.remove(Batch.of(proposed), waitingOn, new Scene.Trust());
-        assertEquals(OptionalLong.of(2), pool.oldestMicros());
+        assertEquals(OptionalLong.of(2), pool.awaited.oldestMicros());
         assertEquals(
                 List.of("2", "3", "modest"),
                 pool.take(new Scene.Trust()).envelopes().stream()
@@ -131,18 +131,18 @@ class PendingPoolTest {
     void nobodyIsLateWithWhatAnotherReplicaHasForwardedUnlessItsClientBringsItAsWell() {
         PendingPool.Origin forwarded = new PendingPool.Origin(MODEST, 3);
         add(pool, forwarded, envelope("forwarded"), 1);
-        assertEquals(OptionalLong.empty(), pool.oldestMicros());
-        assertEquals(List.of(), pool.toForward(since -> true));
+        assertEquals(OptionalLong.empty(), pool.awaited.oldestMicros());
+        assertEquals(List.of(), pool.awaited.takeLate(since -> true));
         add(pool, direct(MODEST), envelope("forwarded"), 5);
         add(pool, direct(MODEST), envelope("forwarded"), 7);
-        assertEquals(OptionalLong.of(5), pool.oldestMicros());
+        assertEquals(OptionalLong.of(5), pool.awaited.oldestMicros());
         assertEquals(1, pool.count(direct(MODEST)));
         assertEquals(0, pool.count(forwarded));
-        assertEquals(List.of(envelope("forwarded")), pool.toForward(since -> true));
+        assertEquals(List.of(envelope("forwarded")), pool.awaited.takeLate(since -> true));
         assertEquals(
                 List.of(envelope("forwarded")), pool.take(new Scene.Trust()).envelopes());
         pool.remove(Scene.batch("forwarded"), List.of(), new Scene.Trust());
-        assertEquals(OptionalLong.empty(), pool.oldestMicros());
+        assertEquals(OptionalLong.empty(), pool.awaited.oldestMicros());
     }
 
     private static void add(PendingPool pool, PendingPool.Origin origin, ByteString envelope, long nowMicros) {

@@ -180,14 +180,14 @@ class RegenciesAndPoolTest {
         Scene.Trust all = new Scene.Trust();
         PendingPool pool = pool("a", "b", "a", "c", "d");
         assertEquals(4, pool.size());
-        assertEquals(OptionalLong.of(10), pool.oldestMicros());
+        assertEquals(OptionalLong.of(10), pool.awaited.oldestMicros());
         assertEquals(List.of("a", "b", "c"), words(pool.take(all).envelopes()));
         assertEquals(List.of("d"), words(pool.take(all).envelopes()));
         assertEquals(List.of(), words(pool.take(all).envelopes()));
         pool.startOver();
         assertEquals(List.of("a", "b", "c"), words(pool.take(all).envelopes()));
         assertEquals(0, pool().size());
-        assertEquals(OptionalLong.empty(), pool().oldestMicros());
+        assertEquals(OptionalLong.empty(), pool().awaited.oldestMicros());
     }
 
     @Test
@@ -209,13 +209,13 @@ class RegenciesAndPoolTest {
     @Test
     void whatTheLeaderMayLackIsForwardedOnceARegency() {
         PendingPool pool = pool("a", "b");
-        assertEquals(OptionalLong.of(10), pool.oldestNotForwardedMicros());
-        assertEquals(List.of("a"), words(pool.toForward(since -> since <= 10)));
-        assertEquals(OptionalLong.of(11), pool.oldestNotForwardedMicros());
-        assertEquals(List.of("b"), words(pool.toForward(since -> true)));
-        assertEquals(OptionalLong.empty(), pool.oldestNotForwardedMicros());
+        assertEquals(OptionalLong.of(10), pool.awaited.nextLateMicros());
+        assertEquals(List.of("a"), words(pool.awaited.takeLate(since -> since <= 10)));
+        assertEquals(OptionalLong.of(11), pool.awaited.nextLateMicros());
+        assertEquals(List.of("b"), words(pool.awaited.takeLate(since -> true)));
+        assertEquals(OptionalLong.empty(), pool.awaited.nextLateMicros());
         pool.startOver();
-        assertEquals(List.of("a", "b"), words(pool.toForward(since -> true)));
+        assertEquals(List.of("a", "b"), words(pool.awaited.takeLate(since -> true)));
     }
 
     @Test
@@ -223,7 +223,7 @@ class RegenciesAndPoolTest {
         Scene.Trust all = new Scene.Trust();
         PendingPool pool = pool("spent 1", "spent 2", "a", "spent 3", "b");
         pool.remove(Scene.batch("b"), List.of(), all);
-        assertEquals(List.of("a", "spent 3"), words(pool.toForward(since -> true)));
+        assertEquals(List.of("a", "spent 3"), words(pool.awaited.takeLate(since -> true)));
         pool.remove(Scene.batch("a"), List.of(), all);
         assertEquals(0, pool.size());
     }
