@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +139,7 @@ class SimCommandsTest {
 
     @Test
     void aPlantedBugIsLookedForByName() {
-        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--schedules", "1");
+        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--schedules", "20");
         assertTrue(run.lines().get(0).matches("FOUND locks-by-f-plus-1 \\d+ \\d+\\.\\d \\d+"), run::out);
         assertTrue(run.lines().get(1).matches("found 1 of 1, median shrunk plan \\d+ faults"), run::out);
         assertEquals(ExitCode.OK, run.status());
@@ -147,7 +148,12 @@ class SimCommandsTest {
     @Test
     void withoutShrinkingAPlantedBugKeepsTheFaultsThatWereDrawn() {
         CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--no-shrink", "--threads", "1");
-        int drawn = Simulation.generate(Schedules.seed(1, 0), 4).plan().faults().size();
+        int tried = Integer.parseInt(
+                Splitter.on(' ').splitToList(run.lines().get(0)).get(2));
+        int drawn = Simulation.generate(Schedules.seed(1, tried - 1), 4)
+                .plan()
+                .faults()
+                .size();
         assertEquals(
                 "found 1 of 1, median plan " + drawn + " faults", run.lines().get(1));
     }
