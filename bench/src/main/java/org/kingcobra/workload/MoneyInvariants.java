@@ -62,6 +62,7 @@ final class MoneyInvariants implements Check {
     public void ended(Ending event) {
         for (Standing standing : event.replicas()) {
             List<String> audit = standing.host()
+                    .filter(host -> standing.hasArchive())
                     .map(host -> host.service(Ledger.class).audit())
                     .orElse(List.of());
             if (!audit.isEmpty()) {

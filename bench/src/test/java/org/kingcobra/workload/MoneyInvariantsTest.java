@@ -65,7 +65,7 @@ class MoneyInvariantsTest {
     }
 
     private List<String> found() {
-        invariants.ended(new Ending(99, List.of(new Standing(2, Optional.of(harness.host()))), List.of()));
+        invariants.ended(new Ending(99, List.of(new Standing(2, Optional.of(harness.host()), true)), List.of()));
         return findings.list().stream().map(violation -> violation.invariant()).toList();
     }
 

@@ -61,7 +61,8 @@ final class RunChecks implements Observer {
     /** To be called when the run is over. */
     void end() {
         List<Standing> replicas = group.parties().membership().chain().newest().seats().keySet().stream()
-                .map(seat -> new Standing(seat, group.replica(seat).host()))
+                .map(seat -> new Standing(
+                        seat, group.replica(seat).host(), group.replica(seat).hasArchive()))
                 .toList();
         checks.ended(new Ending(
                 group.nowMicros(),

@@ -173,6 +173,10 @@ final class SimReplica {
         return node.map(ReplicaNode::host);
     }
 
+    boolean hasArchive() {
+        return node.filter(ReplicaNode::hasArchive).isPresent();
+    }
+
     long executed() {
         return node.map(running -> running.host().sequence()).orElse(0L);
     }

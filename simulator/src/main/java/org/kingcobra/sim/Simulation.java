@@ -214,13 +214,14 @@ public final class Simulation {
                 continue;
             }
             SimReplica replica = group.replica(seat);
-            standing.add("replica " + seat + (replica.takesPart() ? "" : " takes no part,") + " has executed "
-                    + replica.executed() + ", head " + replica.chainHead().abbreviated());
+            standing.add("replica " + seat + (replica.takesPart() ? "" : " takes no part,")
+                    + (replica.hasArchive() ? "" : " lacks archive files,") + " has executed " + replica.executed()
+                    + ", head " + replica.chainHead().abbreviated());
         }
         return "all are answered, and replicas have not converged: " + String.join("; ", standing);
     }
 
-    /** Whether all correct replicas take part and have executed the same, and all that any of them ever has. */
+    /** Whether all correct replicas take part, have their archive and have executed the same, and all that any of them ever has. */
     private static boolean hasConverged(SimGroup group) {
         Optional<SimReplica> first = Optional.empty();
         for (int seat = 0; seat < group.seats(); seat++) {
@@ -232,6 +233,7 @@ public final class Simulation {
                 first = Optional.of(replica);
             }
             if (!replica.takesPart()
+                    || !replica.hasArchive()
                     || replica.executed() < group.highestExecuted()
                     || !replica.chainHead().equals(first.get().chainHead())) {
                 return false;

@@ -166,8 +166,9 @@ public interface Check {
      * Where a replica stands.
      *
      * @param host if it runs
+     * @param hasArchive whether its old blocks can be read. A replica fetches them after it has taken over a state
      */
-    record Standing(int seat, Optional<ReplicaHost> host) {}
+    record Standing(int seat, Optional<ReplicaHost> host, boolean hasArchive) {}
 
     record Unanswered(int node, long operation, long sinceMicros) {}
 }

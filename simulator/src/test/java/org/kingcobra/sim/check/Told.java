@@ -177,7 +177,7 @@ final class Told {
 
     List<Violation> end() {
         List<Standing> standings = IntStream.range(0, hosts.size())
-                .mapToObj(seat -> new Standing(seat, Optional.of(hosts.get(seat))))
+                .mapToObj(seat -> new Standing(seat, Optional.of(hosts.get(seat)), true))
                 .toList();
         checks.ended(new Ending(nowMicros, standings, List.of()));
         return checks.violations();

@@ -222,7 +222,12 @@ public final class ReplicaNode {
 
     /** Whether it would take part again if it crashed now and started from its disk: until then it counts against f, if it did before. */
     public boolean isSeatedForGood() {
-        return order.takesPart() && barrier.isAtRest() && stage.transfer().hasArchive();
+        return order.takesPart() && barrier.isAtRest() && hasArchive();
+    }
+
+    /** Whether it has all archive files that its state names. Until then it executes nothing. */
+    public boolean hasArchive() {
+        return stage.transfer().hasArchive();
     }
 
     /** The regency that it is in, as slot 0 of it. */

@@ -100,7 +100,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         return node.order()
                         .filter(order -> order.takesPart() && !order.isDiverged())
                         .isPresent()
-                && !node.host().archive().hasLost()
+                && node.hasArchive()
                 && node.host().agreedTimeMicros() > 0
                 && 1 + transport.linkedSeats().stream().filter(newest::votes).count()
                         >= newest.size().quorum();
