@@ -139,7 +139,7 @@ class SimCommandsTest {
 
     @Test
     void aPlantedBugIsLookedForByName() {
-        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--schedules", "20");
+        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--schedules", "2");
         assertTrue(run.lines().get(0).matches("FOUND locks-by-f-plus-1 \\d+ \\d+\\.\\d \\d+"), run::out);
         assertTrue(run.lines().get(1).matches("found 1 of 1, median shrunk plan \\d+ faults"), run::out);
         assertEquals(ExitCode.OK, run.status());

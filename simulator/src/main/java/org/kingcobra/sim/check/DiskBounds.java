@@ -54,9 +54,6 @@ final class DiskBounds implements Check {
         private final TreeMap<Long, Long> regencies = new TreeMap<>();
 
         private long stable;
-        /** A state from others whose snapshot began before the one before had settled. */
-        private long overlapping = -1;
-
         private long starts;
         private long startedMicros;
         private long stableAtStart;
@@ -109,14 +106,6 @@ final class DiskBounds implements Check {
         seats.get(seat).startOver();
     }
 
-    /** The snapshot of a state from others begins here, and is called stable only later. */
-    @Override
-    public void restored(Restored event) {
-        Seat here = seats.get(event.seat());
-        settle(here, facts.seats().disk(event.seat()));
-        here.overlapping = here.unsettled.isEmpty() ? -1 : event.sequence();
-    }
-
     @Override
     public void stabilised(long atMicros, int seat, long sequence) {
         Seat here = seats.get(seat);
@@ -124,7 +113,7 @@ final class DiskBounds implements Check {
         settle(here, disk);
         here.stable = Math.max(here.stable, sequence);
         here.unsettled.replaceAll(before -> before.overdue(disk));
-        if (disk.takesWrites() && here.unsettled.isEmpty() && sequence != here.overlapping) {
+        if (disk.takesWrites() && here.unsettled.isEmpty()) {
             here.unsettled.add(new Stable(atMicros, sequence, disk.syncsAsked(), false));
         }
     }

@@ -1,7 +1,6 @@
 package org.kingcobra.sim.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -76,33 +75,6 @@ class DiskBoundsTest {
             checkpointAndDelete();
         }
         expectNothing();
-    }
-
-    /** Its snapshot is written before the last one is synced, so the log is cut for neither of the two. */
-    @Test
-    void aStateFromOthersThatOverlapsACheckpointDoesNotCount() {
-        disk.append("log-left", RECORD);
-        pass();
-        for (int i = 0; i < SETTLED_AFTER - 1; i++) {
-            checkpointAndDelete();
-        }
-        long interval = Told.SETTINGS.checkpointInterval();
-        disk.append(snapshot(++checkpoints), RECORD);
-        told.checks.stabilised(told.queue.nowMicros(), 0, checkpoints * interval);
-        told.checks.restored(new Check.Restored(told.queue.nowMicros(), 0, (checkpoints + 1) * interval, Digest.ZERO));
-        disk.sync(() -> {});
-        pass();
-        checkpointAndDelete();
-        assertFalse(isI13Violated());
-
-        checkpointAndDelete();
-        assertTrue(isI13Violated());
-    }
-
-    /** A state that no replica has executed violates I1. */
-    private boolean isI13Violated() {
-        return told.checks.violations().stream()
-                .anyMatch(found -> found.invariant().equals("I13"));
     }
 
     @Test
