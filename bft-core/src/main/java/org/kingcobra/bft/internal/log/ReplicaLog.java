@@ -270,9 +270,11 @@ public final class ReplicaLog {
     }
 
     private Storage.Outcome cut() {
-        Storage.Outcome outcome = syncedSnapshots.isEmpty()
-                ? writer.carryOn()
-                : writer.cut(syncedSnapshots.lastEntry().getValue());
+        return cut(Optional.ofNullable(syncedSnapshots.lastEntry()).map(Map.Entry::getValue));
+    }
+
+    private Storage.Outcome cut(Optional<Certificate> checkpoint) {
+        Storage.Outcome outcome = checkpoint.map(writer::cut).orElseGet(writer::carryOn);
         if (outcome == Storage.Outcome.WRITTEN) {
             writes++;
             deleteSegmentsBefore(writer.begin());
@@ -348,6 +350,10 @@ public final class ReplicaLog {
         }
         if (syncedSnapshots.size() == SNAPSHOTS_KEPT) {
             snapshots.sequences().headSet(syncedSnapshots.firstKey()).forEach(this::drop);
+            Certificate older = syncedSnapshots.firstEntry().getValue();
+            if (isAlive && writer.isBehind(older)) { // It was not synced yet when the newer one was written.
+                var unused = cut(Optional.of(older)); // If this is refused, the next checkpoint cuts.
+            }
         }
     }
 

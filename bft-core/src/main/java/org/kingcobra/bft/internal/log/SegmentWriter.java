@@ -184,6 +184,11 @@ final class SegmentWriter {
         return outcome;
     }
 
+    /** Whether the log was last cut for an older checkpoint, and a cut for this one would drop a segment. */
+    boolean isBehind(Certificate checkpoint) {
+        return cut.sequence() < checkpoint.sequence() && begin < firstNeededAfter(checkpoint.sequence());
+    }
+
     /** The next segment of the same log. */
     Storage.Outcome carryOn() {
         return beginSegment(begin);

@@ -106,6 +106,22 @@ class LogCutsTest extends LogScene {
         assertEquals(Cut.at(snapshot(30).checkpoint()), recover().cut());
     }
 
+    /** As when a state is transferred right after a checkpoint. */
+    @Test
+    void theLogIsCutForASnapshotThatWasNotSyncedWhenTheNextOneWasWritten() {
+        live();
+        grow(1, 29);
+        append(wrote(30));
+        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(30)));
+        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(40)));
+        append(wrote(41));
+        syncAll();
+
+        Recovered recovered = recover();
+        assertEquals(Cut.at(snapshot(30).checkpoint()), recovered.cut());
+        assertEquals(List.of(wrote(41)), recovered.records());
+    }
+
     @Test
     void aCutForWhichThereIsNoRoomHasNotHappened() {
         live();
