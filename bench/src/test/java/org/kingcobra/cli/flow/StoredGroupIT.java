@@ -3,12 +3,14 @@ package org.kingcobra.cli.flow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.MoreCollectors;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +89,32 @@ public class StoredGroupIT {
         assertThrows(
                 MalformedStateException.class,
                 () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.usual(ALICE, 1_000)))));
+    }
+
+    @Test
+    void anArchiveFileIsTakenFromAnyReplicaThatHasItIntact() throws IOException {
+        GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
+        try (ReplicaGroup group =
+                Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 330_000)))) {
+            MacClient mint = new MacClient(group.client(MINT));
+            IntStream.range(0, 300)
+                    .forEach(i -> mint.mint(1, 1_100, ALICE).join().orThrow());
+        }
+        for (int seat = 0; seat < 3; seat++) {
+            Path file = onlyArchiveFile(seat);
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[bytes.length - 9] ^= 1;
+            Files.write(file, seat == 1 ? new byte[0] : bytes);
+        }
+
+        FlowCommandTest.assertHas(
+                CommandRun.of("flow", "--json", "--input", folder.toString()), "volume:330000,", "inputWarnings:0,");
+    }
+
+    private Path onlyArchiveFile(int seat) throws IOException {
+        try (Stream<Path> files = Files.walk(folder.resolve("replica-" + seat).resolve("archive"))) {
+            return files.filter(Files::isRegularFile).collect(MoreCollectors.onlyElement());
+        }
     }
 
     @Test

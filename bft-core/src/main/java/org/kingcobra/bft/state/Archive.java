@@ -76,6 +76,11 @@ public final class Archive {
                         .toList());
     }
 
+    /** Whether the bytes are the file with this root. */
+    public boolean isFile(Digest root, ByteString bytes) {
+        return Tile.parse(bytes, height, root).isPresent();
+    }
+
     /** Whether a file exists with its full length. Its content is not verified. */
     public boolean has(Digest root) {
         ByteString head = readSome(root, 0, Integer.BYTES);
@@ -87,7 +92,7 @@ public final class Archive {
     /** A whole file, verified; empty if it is missing or damaged. A damaged one is quarantined. */
     public Optional<ByteString> file(Digest root) {
         ByteString file = readSome(root, 0, Tile.blocksAt(height) + (MerkleLog.BLOCK_BYTES_MAX << (height + 1)));
-        if (Tile.parse(file, height, root).isPresent()) {
+        if (isFile(root, file)) {
             return Optional.of(file);
         }
         if (!file.isEmpty()) {

@@ -9,10 +9,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.ArchiveStore;
 
 /** A replica's folder that is only read. Every write fails. */
@@ -24,17 +27,25 @@ public final class ReadOnlyStorage implements Storage {
     private final LoadingCache<String, ByteString> archived;
 
     public ReadOnlyStorage(Path folder) {
-        this.folder = folder;
-        ArchiveFolder archive = new ArchiveFolder(folder);
+        this(List.of(folder), (root, file) -> true);
+    }
+
+    private ReadOnlyStorage(List<Path> replicas, BiPredicate<Digest, ByteString> isIntact) {
+        this.folder = replicas.get(0);
         archived = CacheBuilder.newBuilder()
                 .concurrencyLevel(1)
                 .maximumSize(CACHED_FILES)
-                .build(CacheLoader.from(file -> read(archive.subfolder(file).resolve(file))));
+                .build(CacheLoader.from(name -> replicas.stream()
+                        .map(replica ->
+                                read(new ArchiveFolder(replica).subfolder(name).resolve(name)))
+                        .filter(file -> isIntact.test(new Digest(ByteString.fromHex(name)), file))
+                        .findFirst()
+                        .orElse(ByteString.EMPTY)));
     }
 
-    /** The folder's archive. New files stay in memory. */
-    public ArchiveStore archiveStore() {
-        return new ArchiveFiles(this);
+    /** The first intact copy of each archive file in the replicas' folders. New files stay in memory. */
+    public static ArchiveStore archiveOf(List<Path> replicas, BiPredicate<Digest, ByteString> isIntact) {
+        return new ArchiveFiles(new ReadOnlyStorage(replicas, isIntact));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
@@ -48,11 +49,12 @@ public final class StoredGroup {
     public record StoredService(int tag, String name, ByteString configuration) {}
 
     /** A replica's newest snapshot, and the decided batches after it. */
-    private record History(Path folder, Optional<StateImage> snapshot, List<DecidedBatch> batches, long sequence) {}
+    private record History(Optional<StateImage> snapshot, List<DecidedBatch> batches, long sequence) {}
 
     private final Genesis genesis;
     private final HostRules rules;
     private final List<StoredService> services;
+    private final List<Path> replicas;
     private final History history;
 
     /** Reads the files; an {@link IOException} says what is missing or damaged. */
@@ -64,11 +66,14 @@ public final class StoredGroup {
             throw new IOException(e.getMessage(), e);
         }
         services = readServices(folder.resolve(SERVICES));
+        replicas = IntStream.range(0, genesis.size().n())
+                .mapToObj(seat -> GroupFolder.replica(folder, seat))
+                .toList();
         List<String> problems = new ArrayList<>();
         Optional<History> longest = Optional.empty();
         for (int seat = 0; seat < genesis.size().n(); seat++) {
             try {
-                History found = history(GroupFolder.replica(folder, seat), ReplicaDisk.owner(genesis, seat));
+                History found = history(replicas.get(seat), ReplicaDisk.owner(genesis, seat));
                 longest =
                         longest.filter(best -> best.sequence >= found.sequence).or(() -> Optional.of(found));
             } catch (IOException | UncheckedIOException e) {
@@ -161,7 +166,7 @@ public final class StoredGroup {
         for (Batch next = decisions.get(sequence + 1); next != null; next = decisions.get(sequence + 1)) {
             batches.add(new DecidedBatch(++sequence, next.envelopes(), next.digests()));
         }
-        return new History(replica, found.snapshot().map(Recovered.Snapshot::state), batches, sequence);
+        return new History(found.snapshot().map(Recovered.Snapshot::state), batches, sequence);
     }
 
     public Genesis genesis() {
@@ -196,7 +201,7 @@ public final class StoredGroup {
                 .forEach(all::add);
         ReplicaHost host =
                 new ReplicaHost(genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), all, rules);
-        host.archive().keepIn(new ReadOnlyStorage(history.folder).archiveStore());
+        host.archive().keepIn(ReadOnlyStorage.archiveOf(replicas, host.archive()::isFile));
         if (history.snapshot.isPresent()) {
             host.restore(history.snapshot.get());
         }
