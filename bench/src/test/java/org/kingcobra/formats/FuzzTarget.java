@@ -5,16 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -25,6 +38,8 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.ReplicaLog;
+import org.kingcobra.bft.internal.net.Packet;
+import org.kingcobra.bft.internal.net.TlsCredential;
 import org.kingcobra.bft.internal.order.LogRecordCodec;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
@@ -38,6 +53,9 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.verify.OfflineVerifier;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.client.FuzzedGateway;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.ContractEvidence;
 import org.kingcobra.fusion.service.EquivocationProof;
@@ -75,7 +93,15 @@ public enum FuzzTarget {
     COMMAND,
     /** What holders of coins and sensors exchange outside the group. */
     DOCUMENT,
-    TEXT;
+    TEXT,
+    /** The bytes of a connection after its handshake. */
+    FRAMES,
+    CERTIFICATE,
+    GROUP_FILE,
+    /** A line to a gateway. All lines of a run meet one embedded group. */
+    LINE,
+    /** One byte selects {@code flow} or {@code fuse}, and the rest is its input file. */
+    TABLE;
 
     /** Names the one target of a fuzzing run. Without it, the first byte of an input selects the target. */
     static final String PROPERTY = "kingcobra.fuzz.target";
@@ -89,6 +115,11 @@ public enum FuzzTarget {
     /** Jazzer calls this first, so that the timeout of an input does not include the loading of classes. */
     public static void fuzzerInitialize() {
         var unused = MESSAGE.decode(ByteString.EMPTY);
+    }
+
+    /** Jazzer calls this last. */
+    public static void fuzzerTearDown() {
+        FuzzedGateway.close();
     }
 
     /** Jazzer's entry point. */
@@ -149,6 +180,11 @@ public enum FuzzTarget {
             case LINK -> link(selector(bytes) % 3, rest(bytes));
             case DOCUMENT -> document(bytes);
             case TEXT -> text(bytes);
+            case FRAMES -> frames(bytes);
+            case CERTIFICATE -> certificate(bytes);
+            case GROUP_FILE -> inFile(bytes, FuzzTarget::groupFile);
+            case LINE -> FuzzedGateway.accepts(bytes);
+            case TABLE -> inFile(rest(bytes), file -> table(selector(bytes) % 2 == 0, file));
         };
     }
 
@@ -267,6 +303,67 @@ public enum FuzzTarget {
                 CoinText.parse(text).toOptional(),
                 unlessIllegal(() -> Scenario.parse(text)),
                 unlessIllegal(() -> Address.parse(text)));
+    }
+
+    /** What was read is what would be written. */
+    private static boolean frames(ByteString bytes) {
+        ByteBuf in = Unpooled.wrappedBuffer(bytes.toByteArray());
+        ByteBuf out = Unpooled.buffer();
+        try {
+            for (var next = Packet.read(in, 300); next.isPresent(); next = Packet.read(in, 300)) {
+                next.get().writeHeader(out);
+                out.writeBytes(next.get().payload().toByteArray());
+            }
+        } catch (ProtocolException e) {
+            return false;
+        }
+        assertEquals(bytes.substring(0, in.readerIndex()), ByteString.copyFrom(out.nioBuffer()));
+        return out.isReadable();
+    }
+
+    /** No change of the bytes makes it a certificate of another identity. */
+    private static boolean certificate(ByteString bytes) {
+        try {
+            X509Certificate certificate =
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(bytes.newInput());
+            assertEquals(
+                    FormatSamples.CLIENT.id(),
+                    TlsCredential.verify(certificate, FormatSamples.GENESIS.groupId(), Instant.EPOCH));
+            return true;
+        } catch (CertificateException e) {
+            return false;
+        }
+    }
+
+    private static boolean inFile(ByteString bytes, Predicate<Path> reader) {
+        try {
+            Path file = Files.createTempFile("kingcobra-fuzz", "");
+            try {
+                return reader.test(Files.write(file, bytes.toByteArray()));
+            } finally {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean groupFile(Path file) {
+        try {
+            var unused = GroupConfig.load(file);
+            return true;
+        } catch (GroupStartException e) {
+            return false;
+        }
+    }
+
+    /** A bad file is never answered with a stack trace. */
+    private static boolean table(boolean isPayments, Path file) {
+        CommandRun run = isPayments
+                ? CommandRun.of("flow", "--input", file.toString())
+                : CommandRun.of("fuse", "--input", file.toString(), "--local");
+        assertTrue(run.status() <= ExitCode.USAGE && !run.err().contains("\tat org.kingcobra"), run::toString);
+        return run.status() == ExitCode.OK;
     }
 
     private static Optional<?> unlessIllegal(Supplier<?> parser) {

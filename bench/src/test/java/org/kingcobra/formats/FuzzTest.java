@@ -12,11 +12,13 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.cli.client.FuzzedGateway;
 
 /** Every build replays the corpus. The profile {@code fuzz} also lets Jazzer search from it (docs/attacks.md). */
 class FuzzTest {
@@ -29,6 +31,11 @@ class FuzzTest {
                 .filter(line -> line.startsWith(target + " "))
                 .map(line -> ByteString.copyFrom(Base64.getDecoder().decode(line.substring(line.indexOf(' ') + 1))))
                 .toList();
+    }
+
+    @AfterAll
+    static void stopGateway() {
+        FuzzedGateway.close();
     }
 
     @ParameterizedTest

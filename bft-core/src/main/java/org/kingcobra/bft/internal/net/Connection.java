@@ -7,7 +7,6 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ProtocolException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -35,7 +35,6 @@ import org.kingcobra.bft.model.ClientId;
 /** One TLS connection: frames, deadlines and flow control. {@link #send} is for any thread, all else for the event loop. */
 public final class Connection {
     static final String CLOSED_BY_PEER = "the other side closed the connection";
-    static final int HEADER_BYTES = 5;
 
     /** Reading pauses after this much, until the receiver has handled it. So a sender cannot outrun the others. */
     static final int WINDOW_BYTES = 512 << 10;
@@ -43,16 +42,9 @@ public final class Connection {
     /** What a frame counts in the window beside its bytes, since even a small one may cost a signature check. */
     static final int FRAME_COST_BYTES = 4 << 10;
 
-    private static final int QUEUED_OVERHEAD_BYTES = 64;
     private static final int SLICE_BYTES = 64 << 10;
     private static final int REASON_CHARS_MAX = 300;
     private static final Duration REFRESH_DELAY_MIN = Duration.ofSeconds(5);
-
-    private record Packet(FrameKind kind, ByteString payload) {
-        long heldBytes() {
-            return payload.size() + (long) QUEUED_OVERHEAD_BYTES;
-        }
-    }
 
     private final Transport transport;
     private final Channel channel;
@@ -149,6 +141,11 @@ public final class Connection {
         return ageTicks;
     }
 
+    /** Whether frames have kept arriving here for so many ticks after another connection was opened. */
+    boolean hasOutlasted(Connection newer, int ticks) {
+        return !isPaused && newer.ageTicks - silentTicks > ticks;
+    }
+
     /** Memory for frames that are unsent or partly received. */
     long heldBytes() {
         return heldBytes.get();
@@ -169,8 +166,9 @@ public final class Connection {
     /** Queues a frame and never blocks. If the other side does not read, the connection is closed. */
     public void send(FrameKind kind, ByteString payload) {
         if (isOpen()) {
-            hold(payload.size() + (long) QUEUED_OVERHEAD_BYTES);
-            queue.add(new Packet(kind, payload));
+            Packet packet = new Packet(kind, payload);
+            hold(packet.heldBytes());
+            queue.add(packet);
             if (!isDraining.getAndSet(true)) {
                 transport.threads.execute(this::drain);
             }
@@ -199,15 +197,15 @@ public final class Connection {
 
     private long fill(ByteBuf slice) {
         long taken = 0;
-        while (slice.readableBytes() + HEADER_BYTES < SLICE_BYTES) {
+        while (slice.readableBytes() + Packet.HEADER_BYTES < SLICE_BYTES) {
             if (unwritten.isEmpty()) {
                 Packet next = queue.poll();
                 if (next == null) {
                     break;
                 }
-                slice.writeInt(next.payload.size()).writeByte(next.kind.getNumber());
-                unwritten = next.payload;
-                taken += QUEUED_OVERHEAD_BYTES;
+                next.writeHeader(slice);
+                unwritten = next.payload();
+                taken += Packet.QUEUED_OVERHEAD_BYTES;
             }
             int bytes = Math.min(unwritten.size(), SLICE_BYTES - slice.readableBytes());
             slice.ensureWritable(bytes);
@@ -257,14 +255,14 @@ public final class Connection {
             hold(packet.heldBytes());
         } else if (isEstablished) {
             silentTicks = 0;
-            transport.received(this, packet.kind, packet.payload);
-            windowBytes += FRAME_COST_BYTES + packet.payload.size();
+            transport.received(this, packet.kind(), packet.payload());
+            windowBytes += FRAME_COST_BYTES + packet.payload().size();
             pauseIfDue();
-        } else if (packet.kind == FrameKind.HELLO && key != null) {
-            hello = LinkHello.parseFrom(packet.payload);
+        } else if (packet.kind() == FrameKind.HELLO && key != null) {
+            hello = LinkHello.parseFrom(packet.payload());
             transport.greeted(this);
         } else {
-            close("expected HELLO, got " + packet.kind);
+            close("expected HELLO, got " + packet.kind());
         }
     }
 
@@ -290,26 +288,20 @@ public final class Connection {
         channel.config().setAutoRead(!isPaused);
     }
 
-    /** Checks the length before it collects a frame. Memory grows with the bytes that arrive, never with the claim. */
+    /** Memory grows with the bytes that arrive, never with the length that a frame claims. */
     private final class Decoder extends ByteToMessageDecoder {
         private int partialBytes;
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            if (!isOpen()) {
-                in.skipBytes(in.readableBytes());
-            } else if (in.readableBytes() >= HEADER_BYTES) {
-                long length = in.getUnsignedInt(in.readerIndex());
-                FrameKind kind = FrameKind.forNumber(in.getByte(in.readerIndex() + Integer.BYTES));
-                if (length > frameBytesMax) {
-                    close("expected a frame of at most " + frameBytesMax + " bytes, got one of " + length);
-                } else if (kind == null) {
-                    close("expected a known kind of frame");
-                } else if (in.readableBytes() >= HEADER_BYTES + length) {
-                    byte[] payload = new byte[(int) length];
-                    in.skipBytes(HEADER_BYTES).readBytes(payload);
-                    out.add(new Packet(kind, UnsafeByteOperations.unsafeWrap(payload)));
+            try {
+                if (isOpen()) {
+                    Packet.read(in, frameBytesMax).ifPresent(out::add);
+                } else {
+                    in.skipBytes(in.readableBytes());
                 }
+            } catch (ProtocolException e) {
+                close(describe(e));
             }
             holdPartial(in.isReadable() ? in.capacity() : 0);
         }

@@ -37,6 +37,12 @@ final class LinkLog {
         }
     }
 
+    void warn(PeerLink link, String problem) {
+        if (link.lane == Lane.ORDER_LANE && mayWrite(link.seat)) {
+            LOG.warn("{} doubts replica {}: {}", name, link.seat, problem);
+        }
+    }
+
     /** An incoming connection that served no link has ended. A client that leaves is no news. */
     void dropped(Connection connection, String reason) {
         if (!reason.equals(Connection.CLOSED_BY_PEER) && mayWrite(STRANGERS)) {

@@ -24,6 +24,11 @@ final class PeerLink {
     /** One for each direction, and one that each of those has replaced. */
     private static final int CONNECTIONS_MAX = 4;
 
+    /** What a process has sent before its end arrives within so many ticks. */
+    private static final int STRAGGLER_TICKS = 3 * Transport.TICKS_PER_SECOND;
+
+    private static final int REMINDER_TICKS = 60 * Transport.TICKS_PER_SECOND;
+
     final int seat;
     final Lane lane;
     final ClientId key;
@@ -51,7 +56,7 @@ final class PeerLink {
         return current;
     }
 
-    /** Why the last attempt or connection ended; empty while it is connected, and during the first attempt. */
+    /** Why it has no connection, or that two processes answer. Empty if all is well, and during the first attempt. */
     String problem() {
         return problem;
     }
@@ -87,7 +92,25 @@ final class PeerLink {
             if (connection.needsRefresh(now)) {
                 refresh();
             }
+            watchForTwin(connection);
         });
+    }
+
+    /** Each process draws a session number. Two that both keep sending hold copies of one key. */
+    private void watchForTwin(Connection newest) {
+        String found = connections.stream()
+                .filter(other -> other.hello().getSession() != newest.hello().getSession())
+                .filter(other ->
+                        other.hasOutlasted(newest, STRAGGLER_TICKS) && newest.hasOutlasted(newest, STRAGGLER_TICKS))
+                .map(other ->
+                        "two processes hold its key, at " + other.address().getHostAddress() + " and at "
+                                + newest.address().getHostAddress() + ": stop one, or replace the key if it was stolen")
+                .findFirst()
+                .orElse("");
+        if (!found.isEmpty() && (!found.equals(problem) || newest.ageTicks() % REMINDER_TICKS == 0)) {
+            transport.log.warn(this, found);
+        }
+        problem = found;
     }
 
     private boolean needsConnection() {

@@ -122,7 +122,7 @@ public record TlsCredential(PrivateKey key, X509Certificate certificate) {
      *
      * @throws CertificateException if it is of another group, not signed, or not valid now
      */
-    static ClientId verify(X509Certificate certificate, Digest group, Instant now) throws CertificateException {
+    public static ClientId verify(X509Certificate certificate, Digest group, Instant now) throws CertificateException {
         Matcher name = Optional.ofNullable(certificate.getSubjectAlternativeNames()).stream()
                 .flatMap(Collection::stream)
                 .map(entry -> NAME.matcher(String.valueOf(entry.get(1))))

@@ -65,10 +65,10 @@ public final class Transport implements AutoCloseable {
     final NetworkThreads threads;
     final TlsContexts tls;
     final TransportHandler handler;
+    final LinkLog log;
     int pausedClients;
     private final Settings settings;
     private final ConnectionQuotas quotas;
-    private final LinkLog log;
     private final Set<Connection> connections = new LinkedHashSet<>();
 
     private final AtomicBoolean isRenewing = new AtomicBoolean();
@@ -151,7 +151,7 @@ public final class Transport implements AutoCloseable {
                 .toList();
     }
 
-    /** Why a seat has no connection. It is empty while the seat has one, and during the first attempt. */
+    /** Why a seat has no connection, or that two processes hold it. Empty if all is well, and at first. */
     public String problem(int seat) {
         return links.get(seat).stream().findFirst().map(PeerLink::problem).orElse("");
     }

@@ -65,7 +65,6 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private final Identity identity;
     private final Lane lane;
     private final Duration timeout;
-    private final long session = new SecureRandom().nextLong();
     private final AtomicLong lastProbe = new AtomicLong();
     private final Map<Integer, LinkReport> reports = new ConcurrentHashMap<>();
     private final Set<ClientId> supersededAt = new TreeSet<>();

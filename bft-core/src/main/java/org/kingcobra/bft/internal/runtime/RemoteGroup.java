@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,9 @@ abstract class RemoteGroup implements GroupAccess {
 
     final GroupConfig config;
     final HeapShares heap;
+    /** Tells this process from another one with the same key. */
+    final long session = new SecureRandom().nextLong();
+
     private final Workers workers;
     private final HeapShares.PayloadLimit payloadLimit;
     private final Map<Integer, Long> sequences = new ConcurrentHashMap<>();

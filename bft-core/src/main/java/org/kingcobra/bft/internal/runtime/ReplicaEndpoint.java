@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -138,6 +139,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
         return LinkCodec.hello(format, configurations())
+                .setSession(session)
                 .setServices(services.bytes())
                 .setConfigurations(peers.map(
                                 dialer -> configurations().linksAfter(Math.max(0, dialer.getConfiguration())))
@@ -278,7 +280,14 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         @Override
         public void configured(int seat, ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
             transport.execute(() -> {
+                Collection<Transport.Route> before = routes().values();
                 follow(chain, peers, transport);
+                before.stream()
+                        .map(Transport.Route::key)
+                        .filter(key -> routes().values().stream()
+                                .map(Transport.Route::key)
+                                .noneMatch(key::equals))
+                        .forEach(replica.replies::detach);
                 sessions.informAll();
             });
         }

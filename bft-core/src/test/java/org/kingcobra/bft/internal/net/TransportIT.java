@@ -58,7 +58,7 @@ class TransportIT {
     private volatile Instant now = Instant.now();
 
     private final class Side implements TransportHandler {
-        final Identity identity = Identities.generate();
+        final Identity identity;
         final Address address = FreeAddresses.next();
         final List<ByteString> frames = new CopyOnWriteArrayList<>();
         final AtomicInteger losses = new AtomicInteger();
@@ -67,6 +67,11 @@ class TransportIT {
         volatile CompletableFuture<Boolean> reading = CompletableFuture.completedFuture(true);
 
         Side(SslProvider provider) throws IOException {
+            this(provider, Identities.generate());
+        }
+
+        Side(SslProvider provider, Identity identity) throws IOException {
+            this.identity = identity;
             transport = new Transport(
                     threads,
                     new TlsContexts(GROUP, identity, Optional.empty(), () -> now, provider),
@@ -166,6 +171,22 @@ class TransportIT {
         await().until(() -> dialer.frames.equals(sent));
         listener.transport.route(Map.of());
         dialer.awaitProblem("expected the key of another replica");
+    }
+
+    @Test
+    void twoProcessesWithOneKeyAreNamedUntilOneStops() throws IOException {
+        Side original = side();
+        Side peer = side();
+        Side copy = new Side(SslProvider.JDK, original.identity);
+        copy.hello = copy.hello.toBuilder().setSession(1).build();
+        pair(original, peer);
+        peer.link();
+
+        copy.expect(peer, peer.address);
+
+        peer.awaitProblem("two processes hold its key, at 127.0.0.1 and at 127.0.0.1");
+        original.transport.close();
+        await().until(() -> peer.transport.problem(7), String::isEmpty);
     }
 
     @Test
