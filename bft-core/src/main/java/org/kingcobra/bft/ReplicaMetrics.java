@@ -35,7 +35,7 @@ public interface ReplicaMetrics {
         DIVERGED,
         /** It has not heard from a quorum for five seconds. */
         NO_QUORUM,
-        /** It lacks batches that f+1 replicas had executed five seconds ago. */
+        /** It lacks batches that f+1 replicas had executed five seconds ago, or files of its archive. */
         LAGGING,
         /** It is new or amnesiac, and the group has not seated it yet. */
         NOT_VOTING,

@@ -175,7 +175,7 @@ public final class Connection {
         }
     }
 
-    private void hold(long bytes) {
+    void hold(long bytes) {
         heldBytes.addAndGet(bytes);
         transport.threads.memory.hold(bytes);
     }

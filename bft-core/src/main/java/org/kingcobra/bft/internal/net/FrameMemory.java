@@ -1,13 +1,16 @@
 package org.kingcobra.bft.internal.net;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /** Bounds the memory for the unsent and partly received frames of all connections of one event loop. */
 final class FrameMemory {
@@ -31,17 +34,27 @@ final class FrameMemory {
         }
     }
 
-    /** Closes the connections that hold the most. Clients go first if they hold half, so they cannot displace a replica. */
+    /**
+     * Closes connections of whoever holds the most. A replica's connections count together, since many clients may share
+     * this memory. Clients go first if they hold half, so they cannot displace a replica.
+     */
     private void shed() {
         isShedding.set(false);
-        while (connections.stream().mapToLong(Connection::heldBytes).sum() > bytesMax) {
+        while (held(connections) > bytesMax) {
             List<Connection> clients = connections.stream()
                     .filter(connection -> connection.link == null)
                     .toList();
-            boolean areClients =
-                    clients.stream().mapToLong(Connection::heldBytes).sum() > bytesMax / 2;
-            Collections.max(areClients ? clients : connections, Comparator.comparingLong(Connection::heldBytes))
+            Map<Object, List<Connection>> byPeer = (held(clients) > bytesMax / 2 ? clients : connections)
+                    .stream()
+                            .collect(Collectors.groupingBy(
+                                    connection -> connection.link == null ? connection : connection.link.key));
+            List<Connection> largest = Collections.max(byPeer.values(), Comparator.comparingLong(FrameMemory::held));
+            Collections.max(largest, Comparator.comparingLong(Connection::heldBytes))
                     .close("it is too slow: its frames hold the most memory");
         }
+    }
+
+    private static long held(Collection<Connection> some) {
+        return some.stream().mapToLong(Connection::heldBytes).sum();
     }
 }

@@ -106,7 +106,7 @@ public final class Admitting {
     private boolean isInTime(PendingPool.Origin origin, ByteString envelope, List<ByteString> displaced) {
         return origin.via() != state.me
                 || state.membership.isOf(origin.client())
-                || state.pool.isInTime(origin.client(), envelope, displaced::add);
+                || state.pool.isInTime(origin.client(), envelope, state.nowMicros, displaced::add);
     }
 
     private boolean mayHaveMorePending(PendingPool.Origin origin) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -30,6 +31,10 @@ final class Awaited {
     private final TreeMap<Long, Pending> spare = new TreeMap<>();
 
     private final Shares shares = new Shares();
+
+    /** The first that found no room. It is outside the bound and never displaced, so no size can be censored. */
+    private @Nullable Pending reserved;
+
     private int others;
     private long weights;
     private long places;
@@ -37,6 +42,9 @@ final class Awaited {
     // Envelopes before these places were forwarded in this regency, for either reason.
     private long notForwardedAsLate;
     private long notForwardedAsSkipped;
+
+    /** How often it has started over. */
+    private long round;
 
     Awaited(Backlog backlog, Function<Digest, @Nullable Pending> pending) {
         this.backlog = backlog;
@@ -48,14 +56,14 @@ final class Awaited {
     }
 
     boolean hasRoom(long weight) {
-        return byPlace.isEmpty() || isWithinLimit(weight);
+        return reserved == null || isWithinLimit(weight);
     }
 
     private boolean isWithinLimit(long weight) {
         return weights + weight <= backlog.bytesMaxOfOne(others);
     }
 
-    /** Its client has brought it. The largest user makes room. Without room, it waits for its client's next try. */
+    /** Its client has brought it. The largest user makes room. Without room, it is spare. */
     void offer(Pending brought, Origin origin, long nowMicros) {
         Optional<Digest> newest = Optional.empty();
         do {
@@ -64,11 +72,14 @@ final class Awaited {
                     ? Optional.empty()
                     : shares.toMakeRoomFor(origin.client(), brought.weight);
         } while (newest.isPresent());
-        if (hasRoom(brought.weight)) {
-            brought.origin = origin;
+        brought.origin = origin;
+        if (isWithinLimit(brought.weight)) {
             await(brought, nowMicros);
         } else {
             setAside(brought);
+        }
+        while (reserved == null && !spare.isEmpty()) {
+            await(spare.firstEntry().getValue(), nowMicros);
         }
     }
 
@@ -77,8 +88,12 @@ final class Awaited {
         brought.place = places++;
         brought.sinceMicros = nowMicros;
         byPlace.put(brought.place, brought);
-        shares.add(brought.origin.client(), brought.place, new Shares.Part(brought.digest, brought.weight));
-        weights += brought.weight;
+        if (isWithinLimit(brought.weight)) {
+            shares.add(brought.origin.client(), brought.place, new Shares.Part(brought.digest, brought.weight));
+            weights += brought.weight;
+        } else {
+            reserved = brought;
+        }
     }
 
     private void setAside(Pending brought) {
@@ -88,11 +103,14 @@ final class Awaited {
 
     void remove(Pending gone) {
         spare.remove(gone.arrival());
-        if (byPlace.remove(gone.place) != null) {
+        boolean wasAwaited = byPlace.remove(gone.place) != null;
+        if (gone == reserved) {
+            reserved = null;
+        } else if (wasAwaited) {
             shares.remove(gone.origin.client(), gone.place);
             weights -= gone.weight;
-            gone.place = -1;
         }
+        gone.place = -1;
     }
 
     Optional<Pending> oldest() {
@@ -120,7 +138,8 @@ final class Awaited {
     /** Those that are awaited for so long. Each is named once a regency. */
     List<ByteString> takeLate(LongPredicate awaitedSince) {
         List<ByteString> late = new ArrayList<>();
-        notForwardedAsLate = take(notForwardedAsLate, next -> awaitedSince.test(next.sinceMicros), late);
+        notForwardedAsLate =
+                take(notForwardedAsLate, next -> awaitedSince.test(next.sinceMicros), next -> late.add(next.envelope));
         notForwardedAsSkipped = Math.max(notForwardedAsSkipped, notForwardedAsLate);
         return late;
     }
@@ -145,17 +164,22 @@ final class Awaited {
             await(next, nowMicros);
         }
         List<ByteString> skipped = new ArrayList<>();
-        notForwardedAsSkipped = take(notForwardedAsSkipped, next -> next.arrivedMicros <= arrivedByMicros, skipped);
+        notForwardedAsSkipped = take(notForwardedAsSkipped, next -> next.arrivedMicros <= arrivedByMicros, next -> {
+            if (next.skippedInRound != round) { // One that was displaced and is awaited again has a new place.
+                next.skippedInRound = round;
+                skipped.add(next.envelope);
+            }
+        });
         return skipped;
     }
 
     /** Returns the place at which the condition first fails. */
-    private long take(long from, Predicate<Pending> condition, List<ByteString> taken) {
+    private long take(long from, Predicate<Pending> condition, Consumer<Pending> taken) {
         for (Pending next : byPlace.tailMap(from).values()) {
             if (!condition.test(next)) {
                 return next.place;
             }
-            taken.add(next.envelope);
+            taken.accept(next);
         }
         return places;
     }
@@ -164,5 +188,6 @@ final class Awaited {
     void startOver() {
         notForwardedAsLate = 0;
         notForwardedAsSkipped = 0;
+        round++;
     }
 }

@@ -45,6 +45,7 @@ final class PendingPool {
         long place = -1;
 
         long sinceMicros;
+        long skippedInRound = -1;
         private Turn turn;
         private boolean proposed;
 
@@ -77,6 +78,7 @@ final class PendingPool {
     private final Shares shares = new Shares();
     private final Forwards forwards = new Forwards();
     private final Backlog backlog;
+    private final LargePlaces large;
     private long weights;
     private long arrivals;
     /** Whether the next batch is of those whose turn it is, and not of the oldest. */
@@ -86,13 +88,19 @@ final class PendingPool {
         this.settings = settings;
         this.me = me;
         this.backlog = new Backlog(settings, unit());
+        this.large = new LargePlaces(backlog, me, settings.leaderTimeoutMicros());
         this.awaited = new Awaited(backlog, pending::get);
         awaited.resize(replicas);
     }
 
     /** Whether the group can order one more envelope in time. The largest user makes room for smaller ones. */
-    boolean isInTime(ClientId client, ByteString envelope, Consumer<ByteString> displaced) {
-        return makesRoom(client, weight(envelope), backlog.bytesMax(), displaced);
+    boolean isInTime(ClientId client, ByteString envelope, long nowMicros, Consumer<ByteString> displaced) {
+        return large.hasPlace(me, weight(envelope), nowMicros)
+                || makesRoom(client, weight(envelope), inTimeBytesMax(), displaced);
+    }
+
+    private long inTimeBytesMax() {
+        return backlog.bytesMax() + large.weights();
     }
 
     /**
@@ -103,7 +111,7 @@ final class PendingPool {
         long weight = weight(request);
         boolean canAwait = awaited.hasRoom(weight);
         int before = -1;
-        while (before != pending.size() && !hasRoom(weight, Math.min(BYTES_MAX, backlog.bytesMax()))) {
+        while (before != pending.size() && !hasRoom(weight, Math.min(BYTES_MAX, inTimeBytesMax()))) {
             before = pending.size();
             Stream<Pending> old = byArrival.values().stream()
                     .takeWhile(next -> canAwait && nowMicros - next.arrivedMicros >= settings.leaderTimeoutMicros());
@@ -132,7 +140,11 @@ final class PendingPool {
             pending.put(digest, news);
             byArrival.put(news.turn.arrival(), news);
             byTurn.put(news.turn, news);
-            shares.add(origin.client(), news.turn.arrival(), new Shares.Part(digest, weight));
+            if (large.hasPlace(origin.via(), weight, nowMicros)) {
+                large.add(news);
+            } else {
+                shares.add(origin.client(), news.turn.arrival(), new Shares.Part(digest, weight));
+            }
             weights += weight;
         }
         Optional.ofNullable(pending.get(digest))
@@ -173,8 +185,8 @@ final class PendingPool {
 
     /** How many wait that came from there. */
     long count(Origin origin) {
-        return shares.of(origin.client()).stream()
-                .map(part -> pending.get(part.envelope()))
+        Stream<Pending> sharing = shares.of(origin.client()).stream().map(part -> pending.get(part.envelope()));
+        return Stream.concat(sharing, large.holders())
                 .filter(waiting -> waiting != null && waiting.origin.equals(origin))
                 .count();
     }
@@ -189,6 +201,7 @@ final class PendingPool {
         byTurn.remove(gone.turn);
         awaited.remove(gone);
         forwards.remove(gone.digest);
+        large.remove(gone);
         shares.remove(gone.origin.client(), gone.turn.arrival());
     }
 
@@ -196,17 +209,14 @@ final class PendingPool {
         return pending.size();
     }
 
-    /** When the first envelope of a batch arrived; empty if one of them never did. */
+    /** When the first envelope of a batch arrived; empty if none of them did. */
     OptionalLong firstArrivalMicros(Batch batch) {
         long first = Long.MAX_VALUE;
         for (Digest digest : batch.digests()) {
             Pending found = pending.get(digest);
-            if (found == null) {
-                return OptionalLong.empty();
-            }
-            first = Math.min(first, found.arrivedMicros);
+            first = found == null ? first : Math.min(first, found.arrivedMicros);
         }
-        return batch.isEmpty() ? OptionalLong.empty() : OptionalLong.of(first);
+        return first == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
     /** Whether so many envelopes wait for a proposal, or enough for a full batch. */

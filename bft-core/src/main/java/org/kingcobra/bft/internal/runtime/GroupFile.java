@@ -28,10 +28,14 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /** Reads and writes {@code group.yaml}. Every scalar is read as text, and an unknown field is an error. */
@@ -54,8 +58,11 @@ final class GroupFile {
                 .setMaxAliasesForCollections(0)
                 .build();
         try (InputStream input = Files.newInputStream(file)) {
+            // Nodes, not objects: the library's constructor throws a NullPointerException on an empty document.
             return decode(
-                    new Section("the file", new Load(settings).loadFromInputStream(input)),
+                    new Section(
+                            "the file",
+                            new Compose(settings).composeInputStream(input).orElse(null)),
                     Optional.ofNullable(file.getParent()).orElse(Path.of(".")));
         } catch (IOException e) {
             throw new GroupStartException("cannot read " + file + ", which 'kingcobra init' writes: " + e, e);
@@ -186,14 +193,21 @@ final class GroupFile {
     /** A mapping. Reading a field removes it, so the unknown ones are left. */
     private static final class Section {
         final String name;
-        final Map<String, Object> fields = new TreeMap<>();
+        final Map<String, Node> fields = new TreeMap<>();
 
-        Section(String name, @Nullable Object content) {
+        Section(String name, @Nullable Node content) {
             this.name = name;
-            if (!(content instanceof Map<?, ?> mapping)) {
+            if (!(content instanceof MappingNode mapping)) {
                 throw new IllegalArgumentException("expected " + name + " to be a mapping of names to values");
             }
-            mapping.forEach((field, value) -> fields.put(String.valueOf(field), value));
+            for (NodeTuple field : mapping.getValue()) {
+                checkArgument(
+                        field.getKeyNode() instanceof ScalarNode key
+                                && fields.put(key.getValue(), field.getValueNode()) == null,
+                        "expected plain names in %s, and no duplicate key: see line %s",
+                        name,
+                        field.getKeyNode().getStartMark().orElseThrow().getLine() + 1);
+            }
         }
 
         Section section(String field) {
@@ -201,8 +215,8 @@ final class GroupFile {
         }
 
         String text(String field) {
-            if (fields.remove(field) instanceof String value) {
-                return value;
+            if (fields.remove(field) instanceof ScalarNode value) {
+                return value.getValue();
             }
             throw new IllegalArgumentException("expected a value for '" + field + "' in " + name);
         }

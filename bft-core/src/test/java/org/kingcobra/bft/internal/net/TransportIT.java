@@ -267,6 +267,26 @@ class TransportIT {
     }
 
     @Test
+    void aPeerThatHoldsALittleOnManyConnectionsLosesOneOfThem() throws IOException {
+        Identity greedy = Identities.generate();
+        List<Connection> links = new ArrayList<>();
+        for (Identity key : List.of(greedy, greedy, Identities.generate())) {
+            Side sender = side();
+            pair(sender, new Side(SslProvider.JDK, key));
+            links.add(sender.link());
+        }
+
+        links.get(0).hold(2 << 20);
+        links.get(1).hold(3 << 20);
+        links.get(2).hold(4 << 20);
+
+        await().until(() -> !links.stream().allMatch(Connection::isOpen));
+        assertEquals(
+                List.of(true, false, true),
+                links.stream().map(Connection::isOpen).toList());
+    }
+
+    @Test
     void certificateFilesAreTakenOnlyAsAValidPair(@TempDir Path folder) throws IOException, CertificateException {
         Identity identity = Identities.generate();
         TlsCredential first = TlsCredential.issue(Digest.ZERO, identity, now, now.plusSeconds(100));

@@ -24,13 +24,18 @@ final class Scene {
     static final Batch TWO = batch("two");
 
     final int me;
-    final Trust validation = new Trust();
+    final Trust validation;
     final OrderingReplica replica;
     long now = 1;
 
     int signatureChecks;
 
     Scene(int me, Incarnation incarnation, OrderSettings settings) {
+        this(me, incarnation, settings, new Trust());
+    }
+
+    Scene(int me, Incarnation incarnation, OrderSettings settings, Trust validation) {
+        this.validation = validation;
         this.me = me;
         Membership counting = new Membership(
                 Digest.ZERO, 0, KEYS.stream().map(Identity::id).toList(), (signer, digest, signature) -> {

@@ -1,0 +1,155 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/** Envelopes that a leader passes over, while it serves others. An envelope's first character names its client. */
+class ForwardingTest {
+    private static final int TIMEOUT_MILLIS = 1_000;
+    private static final OrderSettings SETTINGS = new OrderSettings(
+                    8, 1 << 20, 400, 1 << 20, 1 << 16, 1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000)
+            .withFastFailover();
+
+    private final Scene follower = scene(2);
+    /** When an envelope of client 1 was forwarded. */
+    private final List<Long> forwardsMillis = new ArrayList<>();
+
+    private final List<Long> suspicionsMillis = new ArrayList<>();
+
+    private static Scene scene(int seat) {
+        return new Scene(seat, Incarnation.first(4), SETTINGS, new Scene.Trust() {
+            @Override
+            public Applicant admits(ByteString envelope, Digest digest) {
+                return Applicant.of(
+                        new ClientId(Digest.of(envelope.substring(0, 1)).bytes()));
+            }
+        });
+    }
+
+    private static String envelope(int client, int bytes) {
+        return client + "x".repeat(bytes - 1);
+    }
+
+    private static Admission submit(Scene scene, String envelope) {
+        return scene.replica.submit(ByteString.copyFromUtf8(envelope), scene.now);
+    }
+
+    private void watch(List<Effect> effects) {
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Send send
+                    && send.message() instanceof Message.Forward forward
+                    && forward.envelope().byteAt(0) == '1') {
+                forwardsMillis.add(follower.now / 1_000);
+            } else if (effect instanceof Effect.Broadcast all && all.message() instanceof Message.Suspect) {
+                suspicionsMillis.add(follower.now / 1_000);
+            }
+        }
+    }
+
+    /** The leader answers every PING. */
+    private void advanceTo(int millis) {
+        follower.now = 1 + 1_000L * millis;
+        if (follower.replica.nextWakeMicros() <= follower.now) {
+            List<Effect> effects = follower.tickAt(follower.now);
+            watch(effects);
+            if (Scene.said(effects).contains("Ping >0")) {
+                watch(follower.hear(0, new Message.Pong()));
+            }
+        }
+    }
+
+    private void order(Batch batch) {
+        long sequence = follower.replica.executed() + 1;
+        watch(follower.decides(sequence, batch));
+        watch(follower.executes(sequence));
+    }
+
+    /** Client 2 is served every 10 ms, and the victims repeat their requests. */
+    private void censor(int millis, String... victims) {
+        for (int now = 0; now < millis; now++) {
+            advanceTo(now);
+            if (now % 200 == 0) {
+                List.of(victims).forEach(victim -> watch(follower.submit(victim)));
+            }
+            if (now % 10 == 5) {
+                watch(follower.submit("2 " + now));
+            } else if (now % 10 == 7) {
+                order(Scene.batch("2 " + (now - 2)));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 30_000, 100_000, 900_000})
+    void aLeaderThatCensorsAnEnvelopeOfAnySizeIsSuspectedInTime(int bytes) {
+        censor(TIMEOUT_MILLIS + 10, envelope(1, bytes));
+
+        assertEquals(List.of((long) TIMEOUT_MILLIS), suspicionsMillis);
+        assertEquals(2, forwardsMillis.size(), forwardsMillis::toString);
+    }
+
+    @Test
+    void anEnvelopeThatKeepsLosingItsPlaceIsForwardedAsSkippedOnce() {
+        censor(TIMEOUT_MILLIS / 2, envelope(3, 30_000), envelope(1, 20_000));
+
+        assertEquals(1, forwardsMillis.size(), forwardsMillis::toString);
+    }
+
+    @Test
+    void envelopesThatOnlyTheLeaderGotHideNoSkippedOne() {
+        watch(follower.submit("1 cut off"));
+        Batch open = Batch.EMPTY;
+        for (int now = 0; now < TIMEOUT_MILLIS / 8; now += 5) {
+            advanceTo(now);
+            watch(follower.submit("2 " + now));
+            Batch next = Scene.batch("2 " + now, "0 " + now);
+            watch(follower.hear(0, Scene.propose(0, 1 + now / 5, next)));
+            if (!open.isEmpty()) {
+                order(open);
+            }
+            open = next;
+        }
+
+        assertEquals(1, forwardsMillis.size());
+        assertTrue(forwardsMillis.get(0) >= TIMEOUT_MILLIS / 16, forwardsMillis::toString);
+    }
+
+    @Test
+    void oneLargeEnvelopeATimeoutIsNeitherRefusedNorDisplacedForSmallOnes() {
+        assertEquals(Admission.Outcome.TAKEN, submit(follower, "2 before").outcome());
+        assertEquals(
+                Admission.Outcome.TAKEN, submit(follower, envelope(1, 900_000)).outcome());
+        assertEquals(new Admission(Admission.Outcome.TAKEN, "", List.of()), submit(follower, "2 after"));
+        order(Scene.batch(envelope(1, 900_000)));
+        follower.now += 1_000L * TIMEOUT_MILLIS - 1;
+
+        assertEquals(
+                Admission.Outcome.BUSY, submit(follower, envelope(3, 1_000_000)).outcome());
+        follower.now++;
+        assertEquals(
+                Admission.Outcome.TAKEN,
+                submit(follower, envelope(3, 1_000_000)).outcome());
+    }
+
+    /** Otherwise the follower that awaits it would blame a correct leader. */
+    @Test
+    void aLeaderKeepsALargeEnvelopeThatWasForwarded() {
+        Scene leader = scene(0);
+        submit(leader, envelope(3, 900_000));
+        leader.replica.step(
+                new Event.Received(2, new Message.Forward(ByteString.copyFromUtf8(envelope(1, 900_000)))), leader.now);
+
+        assertEquals(List.of(), submit(leader, "2 small").displaced());
+        assertEquals(3, leader.replica.pendingEnvelopes());
+    }
+}
