@@ -76,6 +76,9 @@ public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
 
     /** Returns when the group is whole again. */
     public Cost inflict(ProcessGroup group, PacedLoad load) {
+        if (group.emptyTrash()) {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(AWAY_MILLIS_MIN)); // The device settles.
+        }
         int victim = (group.leader() + afterLeader) % ProcessGroup.REPLICAS;
         var unused = load.lap();
         switch (kind) {

@@ -108,6 +108,7 @@ public final class ProcessGroup implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-XX:"))
+                .filter(option -> !option.contains("HugePages")) // The launcher gives a replica none.
                 .forEach(command::add);
         command.addAll(List.of(
                 "-Xmx2g", "-Djava.io.tmpdir=" + folder.path())); // A killed JVM leaves its native libraries there.
@@ -164,8 +165,26 @@ public final class ProcessGroup implements AutoCloseable {
         }
     }
 
+    /** Moves the data folder away. Deleting it now would hold up the syncs of the others, which share the device. */
     public void wipe(int id) {
-        new TemporaryFolder(data(id)).close();
+        try {
+            Files.move(data(id), Files.createDirectories(trash()).resolve(id + "-" + starts[id]));
+        } catch (IOException e) {
+            throw new LoadFailedException("expected to move " + data(id) + ": " + e, e);
+        }
+    }
+
+    /** Deletes the wiped folders, if there are any. Returns whether there were. */
+    boolean emptyTrash() {
+        boolean isUsed = Files.exists(trash());
+        if (isUsed) {
+            new TemporaryFolder(trash()).close();
+        }
+        return isUsed;
+    }
+
+    private Path trash() {
+        return folder.path().resolve("trash");
     }
 
     /** Overwrites the first bytes of every file, as a failing disk might. */
