@@ -269,7 +269,8 @@ final class PaymentSource {
     private PaymentRow parse(Row row, List<String> chosen) {
         long time = chosen.size() > 3 ? time(row.text(chosen.get(3))) : rows;
         long payments = row.has("payments") ? row.whole("payments") : 1;
-        checkArgument(time >= 0 && payments >= 1, "expected a time of at least 0, and at least 1 payment");
+        checkArgument(time >= 0, "expected a time of at least 0, or a date from 1970 on");
+        checkArgument(payments >= 1, "expected at least 1 payment");
         Optional<PaymentRow.Trace> trace = row.has("coin") && row.has("position")
                 ? Optional.of(new PaymentRow.Trace(
                         row.whole("batch"), row.whole("coin"), row.whole("position"), row.text("kind")))

@@ -32,7 +32,7 @@ final class Awaited {
 
     private final Shares shares = new Shares();
 
-    /** The first that found no room. It is outside the bound and never displaced, so no size can be censored. */
+    /** The first that found no room. It is outside the bound, and no other awaited envelope displaces it. */
     private @Nullable Pending reserved;
 
     private int others;
@@ -60,7 +60,12 @@ final class Awaited {
     }
 
     private boolean isWithinLimit(long weight) {
-        return weights + weight <= backlog.bytesMaxOfOne(others);
+        return weights + weight <= bytesMax();
+    }
+
+    /** What may be awaited beside the reserved place. */
+    long bytesMax() {
+        return backlog.bytesMaxOfOne(others);
     }
 
     /** Its client has brought it. The largest user makes room. Without room, it is spare. */

@@ -31,6 +31,11 @@ final class Backlog {
         return bytesMax;
     }
 
+    /** An envelope beyond this is large. */
+    long largeBytes() {
+        return bytesMax / 4;
+    }
+
     /**
      * What one replica may await that the leader may not have: it is forwarded when half of the timeout is over, by all others at once. The
      * leader has its own backlog by then, and half as much of theirs, and as much time again.

@@ -78,7 +78,7 @@ final class PendingPool {
     private final Shares shares = new Shares();
     private final Forwards forwards = new Forwards();
     private final Backlog backlog;
-    private final LargePlaces large;
+    private final SafePlaces safe;
     private long weights;
     private long arrivals;
     /** Whether the next batch is of those whose turn it is, and not of the oldest. */
@@ -88,19 +88,19 @@ final class PendingPool {
         this.settings = settings;
         this.me = me;
         this.backlog = new Backlog(settings, unit());
-        this.large = new LargePlaces(backlog, me, settings.leaderTimeoutMicros());
         this.awaited = new Awaited(backlog, pending::get);
+        this.safe = new SafePlaces(backlog, awaited::bytesMax, me, settings.leaderTimeoutMicros());
         awaited.resize(replicas);
     }
 
     /** Whether the group can order one more envelope in time. The largest user makes room for smaller ones. */
     boolean isInTime(ClientId client, ByteString envelope, long nowMicros, Consumer<ByteString> displaced) {
-        return large.hasPlace(me, weight(envelope), nowMicros)
+        return safe.isTurnOf(client, weight(envelope), nowMicros)
                 || makesRoom(client, weight(envelope), inTimeBytesMax(), displaced);
     }
 
     private long inTimeBytesMax() {
-        return backlog.bytesMax() + large.weights();
+        return backlog.bytesMax() + safe.weights();
     }
 
     /**
@@ -140,17 +140,17 @@ final class PendingPool {
             pending.put(digest, news);
             byArrival.put(news.turn.arrival(), news);
             byTurn.put(news.turn, news);
-            if (large.hasPlace(origin.via(), weight, nowMicros)) {
-                large.add(news);
-            } else {
-                shares.add(origin.client(), news.turn.arrival(), new Shares.Part(digest, weight));
-            }
+            shares.add(origin.client(), news.turn.arrival(), new Shares.Part(digest, weight));
             weights += weight;
         }
-        Optional.ofNullable(pending.get(digest))
-                .filter(waiting -> origin.via() == me && waiting.place < 0)
-                .ifPresent(waiting -> awaited.offer(waiting, origin, nowMicros));
-        return pending.containsKey(digest);
+        Pending waiting = pending.get(digest);
+        if (waiting != null && safe.offer(waiting, origin, nowMicros)) {
+            shares.remove(origin.client(), waiting.arrival());
+        }
+        if (waiting != null && origin.via() == me && waiting.place < 0) {
+            awaited.offer(waiting, origin, nowMicros);
+        }
+        return waiting != null;
     }
 
     /** The signer of a pending envelope. */
@@ -186,7 +186,7 @@ final class PendingPool {
     /** How many wait that came from there. */
     long count(Origin origin) {
         Stream<Pending> sharing = shares.of(origin.client()).stream().map(part -> pending.get(part.envelope()));
-        return Stream.concat(sharing, large.holders())
+        return Stream.concat(sharing, safe.holders())
                 .filter(waiting -> waiting != null && waiting.origin.equals(origin))
                 .count();
     }
@@ -201,7 +201,7 @@ final class PendingPool {
         byTurn.remove(gone.turn);
         awaited.remove(gone);
         forwards.remove(gone.digest);
-        large.remove(gone);
+        safe.remove(gone);
         shares.remove(gone.origin.client(), gone.turn.arrival());
     }
 
@@ -294,9 +294,11 @@ final class PendingPool {
         pending.values().forEach(next -> next.proposed = false);
     }
 
-    /** A batch was executed: that is how fast the group is. */
+    /** A batch was executed: that is how fast the group is. A large envelope says little about many small ones. */
     void ordered(Batch executed, long nowMicros) {
-        long bytes = executed.envelopes().stream().mapToLong(this::weight).sum();
+        long bytes = executed.envelopes().stream()
+                .mapToLong(envelope -> Math.min(weight(envelope), backlog.largeBytes()))
+                .sum();
         backlog.ordered(bytes, nowMicros - awaited.oldestMicros().orElse(nowMicros), nowMicros);
     }
 

@@ -66,6 +66,8 @@ final class GroupFile {
                     Optional.ofNullable(file.getParent()).orElse(Path.of(".")));
         } catch (IOException e) {
             throw new GroupStartException("cannot read " + file + ", which 'kingcobra init' writes: " + e, e);
+        } catch (StackOverflowError e) { // The library has no limit of depth.
+            throw new GroupStartException(file + ": expected fewer levels of nesting", e);
         } catch (YamlEngineException | IllegalArgumentException e) {
             throw new GroupStartException(file + ": " + e.getMessage(), e);
         }

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.model.ClientId;
@@ -139,6 +141,61 @@ class ForwardingTest {
         assertEquals(
                 Admission.Outcome.TAKEN,
                 submit(follower, envelope(3, 1_000_000)).outcome());
+    }
+
+    @Test
+    void clientsTakeTurnsAtThePlaceForLargeEnvelopes() {
+        submit(follower, "2 small");
+        submit(follower, envelope(3, 40_000));
+        assertEquals(
+                Admission.Outcome.BUSY, submit(follower, envelope(1, 200_000)).outcome());
+        order(Scene.batch(envelope(3, 40_000)));
+        follower.now += 1_000L * TIMEOUT_MILLIS;
+
+        submit(follower, envelope(3, 40_001));
+
+        assertEquals(
+                Admission.Outcome.TAKEN, submit(follower, envelope(1, 200_000)).outcome());
+    }
+
+    /** Its bytes take far less time than as many bytes of small envelopes. */
+    @Test
+    void oneLargeEnvelopeDoesNotPassForAFastGroup() {
+        submit(follower, envelope(1, 1_000_000));
+        order(Scene.batch(envelope(1, 1_000_000)));
+
+        long taken = IntStream.range(0, 250)
+                .filter(i -> submit(follower, "2 " + i).outcome() == Admission.Outcome.TAKEN)
+                .count();
+
+        assertEquals(32, taken);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000, false", "30000, false", "20000, true", "30000, true"})
+    void aFloodOfManyKeysDisplacesNothingThatAFollowerAwaits(int bytes, boolean wasPending) {
+        Scene leader = scene(0);
+        ByteString awaited = ByteString.copyFromUtf8(envelope(1, bytes));
+        if (wasPending) {
+            submit(leader, awaited.toStringUtf8());
+        }
+        leader.replica.step(new Event.Received(2, new Message.Forward(awaited)), leader.now);
+
+        for (char key = 'A'; key <= 'z'; key++) {
+            assertEquals(List.of(), submit(leader, key + " flood").displaced());
+        }
+    }
+
+    @Test
+    void aPeerCannotProtectMoreThanItMayAwait() {
+        Scene leader = scene(0);
+        for (int i = 0; i < 100; i++) {
+            leader.replica.step(
+                    new Event.Received(2, new Message.Forward(ByteString.copyFromUtf8("1 " + i))), leader.now);
+        }
+
+        assertEquals(Admission.Outcome.TAKEN, submit(leader, "2 small").outcome());
+        assertEquals(32 + 5 + 1, leader.replica.pendingEnvelopes());
     }
 
     /** Otherwise the follower that awaits it would blame a correct leader. */
