@@ -1,5 +1,6 @@
 package org.kingcobra.sim;
 
+import com.google.common.collect.Sets;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,11 +13,13 @@ import org.kingcobra.sim.fault.DiskOutcome;
 /** Which seats have a running machine, and which links their transports allow. */
 final class SimMachines {
     private final SimGroup group;
+    private final ShellHints hints;
     private final BitSet off = new BitSet();
     private final Map<Integer, Map<Integer, SeatHolder>> tables = new TreeMap<>();
 
     SimMachines(SimGroup group) {
         this.group = group;
+        this.hints = new ShellHints(group);
         off.set(group.parties().genesis().size().n(), group.seats());
     }
 
@@ -44,8 +47,17 @@ final class SimMachines {
     }
 
     void configured(int seat, Map<Integer, SeatHolder> peers) {
+        Sets.difference(tables.getOrDefault(seat, Map.of()).keySet(), peers.keySet())
+                .forEach(gone -> group.after(0, () -> closeUnlessKnown(seat, gone)));
         tables.put(seat, peers);
         group.clients().forEach(client -> update(client, seat));
+    }
+
+    /** A transport closes its link to a seat that has left the table, and says so. */
+    private void closeUnlessKnown(int seat, int peer) {
+        if (!tables.getOrDefault(seat, Map.of()).containsKey(peer)) {
+            hints.close(seat, peer);
+        }
     }
 
     /** Whether a message reaches a replica. Each of two replicas must have the other's key in its table. */
