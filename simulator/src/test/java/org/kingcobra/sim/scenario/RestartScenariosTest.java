@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.Stage;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -205,5 +208,19 @@ class RestartScenariosTest {
             stage.skew(1, 0, 900_000, 0).skew(2, 5_000, -900_000, 7_000_000).skew(3, 15_000, 0, 86_400_000_000L);
             stage.survives();
         }
+    }
+
+    /** Replica 1 wakes up in a membership whose leader has left the group since. It sees that link close. */
+    @Test
+    void aReplicaThatSleptThroughTheRemovalOfItsLeaderHasAReasonToLeaveIt() {
+        String replay =
+                "v1:8:305685955466809604:counter:2.4.2.1048576.4.1000000.500000.5000000+1000.16384.1+ping20833:2"
+                        + ".50.16.1500000:9000000:within.spare4.FORMAT2:links,0-ever,100,300,0,0,1000+part,6063978-9298676"
+                        + ",0.2.3.4.8.9/1.5.6.7+part,9298676-11817273,0.1.2.3.7/4.5.6+skew,5,6068038-6082363,-47776,339795"
+                        + "+clog,4410151-4410290,0,1+clog,7069418-7069590,0,2+disk,2,7880188-7882014,FAILING+client,1,4130"
+                        + "583-4446988,ABSURD_NUMBERS+disk,6,7176950-8157430,SLOW+pause,0,2254944-2309744+pause,1,4429460-"
+                        + "6372485";
+
+        assertEquals(List.of(), Simulation.run(Scenario.parse(replay)).violations());
     }
 }
