@@ -18,8 +18,11 @@ final class FailureDetector {
     /** One doubling of a ping timeout lasts so many leader timeouts. */
     private static final int TIMEOUTS_PER_HALVING = 10;
 
-    /** @param executed how far this replica had executed when the suspicion arrived */
-    private record Suspicion(Message.Suspect message, long atMicros, long executed) {}
+    /**
+     * @param executed how far this replica had executed when the suspicion arrived
+     * @param isRepeated whether the sender's previous one still counted then
+     */
+    private record Suspicion(Message.Suspect message, long atMicros, long executed, boolean isRepeated) {}
 
     private static final class Peer {
         boolean isUnlinked;
@@ -114,15 +117,29 @@ final class FailureDetector {
 
     /** On SUSPECT: keep the latest one of each peer. */
     void onSuspect(int from, Message.Suspect message) {
-        peer(from).suspicion = Optional.of(new Suspicion(message, state.nowMicros, state.instances.executed()));
+        Peer peer = peer(from);
+        boolean isRepeated = peer.suspicion.filter(this::counts).isPresent();
+        peer.suspicion = Optional.of(new Suspicion(message, state.nowMicros, state.instances.executed(), isRepeated));
         countSuspicions();
     }
 
     /** On f+1 other replicas that suspect the leader: suspect it too. One of them is correct. */
     void countSuspicions() {
-        if (isWatching() && otherSuspicions() >= state.membership.size().oneCorrect()) {
+        if (isWatching()
+                && otherSuspicions() >= state.membership.size().oneCorrect()
+                && (!state.leads() || state.membership.voters().stream().anyMatch(this::insists))) {
             suspect();
         }
+    }
+
+    /** A leader that hears a first SUSPECT is running again, and its PONG may be on the way. So it waits for more. */
+    private boolean insists(int seat) {
+        return state.regencies.hasLeft(seat)
+                || peer(seat)
+                        .suspicion
+                        .filter(Suspicion::isRepeated)
+                        .filter(this::counts)
+                        .isPresent();
     }
 
     /** On a late leader, a closed link to it, or unanswered PINGs: suspect it. */

@@ -32,6 +32,20 @@ class FastFailoverTest {
         assertEquals(List.of("STOP 1.0"), said(scene.hear(1, new Message.Suspect(0, 0))));
     }
 
+    /** With one replica down, the leader's own word would end a regency that has just begun to work. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderJoinsSuspicionsOnceOneIsRepeatedOrBinding(boolean isBinding) {
+        Scene scene = replica(0);
+        scene.hear(1, new Message.Suspect(0, 0));
+        assertEquals(List.of(), said(scene.hear(2, new Message.Suspect(0, 0))));
+        assertFalse(said(scene.tickAt(500)).contains("Suspect"));
+
+        Message again = isBinding ? Scene.stop(2, 1) : new Message.Suspect(0, 0);
+
+        assertEquals(List.of("Suspect", "STOP 1.0"), said(scene.hear(2, again)));
+    }
+
     @Test
     void anIdleLeaderGetsARequestEarlyAndOnceMoreHalfWay() {
         Scene scene = replica(2);
