@@ -88,11 +88,11 @@ public final class Admitting {
         }
         PendingPool.Origin origin = new PendingPool.Origin(applicant.client().get(), via);
         if (via == state.me && known.isEmpty() && !state.leads()) {
-            state.pool.dropAbandonedFor(envelope, state.nowMicros);
+            state.pool.clearWayFor(envelope, state.nowMicros);
         }
         List<ByteString> displaced = new ArrayList<>();
         boolean isTaken = mayHaveMorePending(origin)
-                && (known.isPresent() || isInTime(origin, envelope, displaced))
+                && (known.isPresent() || isInTime(origin, envelope, digest, displaced))
                 && state.pool.add(origin, envelope, digest, state.nowMicros);
         if (known.isPresent()) {
             return Admission.KNOWN;
@@ -103,10 +103,11 @@ public final class Admitting {
     }
 
     /** The backlog limit applies neither to forwarded envelopes nor to the few that replicas sign. */
-    private boolean isInTime(PendingPool.Origin origin, ByteString envelope, List<ByteString> displaced) {
+    private boolean isInTime(
+            PendingPool.Origin origin, ByteString envelope, Digest digest, List<ByteString> displaced) {
         return origin.via() != state.me
                 || state.membership.isOf(origin.client())
-                || state.pool.isInTime(origin.client(), envelope, state.nowMicros, displaced::add);
+                || state.pool.isInTime(origin.client(), envelope, digest, state.nowMicros, displaced::add);
     }
 
     private boolean mayHaveMorePending(PendingPool.Origin origin) {

@@ -32,7 +32,7 @@ final class Awaited {
 
     private final Shares shares = new Shares();
 
-    /** The first that found no room. It is outside the bound, and no other awaited envelope displaces it. */
+    /** The oldest that found no room. It is outside the bound, and only an older envelope displaces it. */
     private @Nullable Pending reserved;
 
     private int others;
@@ -55,7 +55,7 @@ final class Awaited {
         others = Math.max(1, replicas - 1);
     }
 
-    boolean hasRoom(long weight) {
+    private boolean hasRoom(long weight) {
         return reserved == null || isWithinLimit(weight);
     }
 
@@ -70,22 +70,42 @@ final class Awaited {
 
     /** Its client has brought it. The largest user makes room. Without room, it is spare. */
     void offer(Pending brought, Origin origin, long nowMicros) {
+        brought.origin = origin;
+        fill(nowMicros);
+        if (brought.place >= 0) {
+            return;
+        }
         Optional<Digest> newest = Optional.empty();
         do {
-            newest.map(pending).ifPresent(this::setAside);
+            newest.map(pending).ifPresent(this::displace);
             newest = isWithinLimit(brought.weight)
                     ? Optional.empty()
                     : shares.toMakeRoomFor(origin.client(), brought.weight);
         } while (newest.isPresent());
-        brought.origin = origin;
-        if (isWithinLimit(brought.weight)) {
+        if (hasRoom(brought.weight)) {
             await(brought, nowMicros);
         } else {
             setAside(brought);
         }
+    }
+
+    /** While the reserved place is free: await the oldest spare one. */
+    void fill(long nowMicros) {
         while (reserved == null && !spare.isEmpty()) {
             await(spare.firstEntry().getValue(), nowMicros);
         }
+    }
+
+    /** The older one gets the reserved place, and keeps its timer. So nothing that comes later saves the leader. */
+    private void displace(Pending displaced) {
+        if (reserved != null && reserved.arrival() < displaced.arrival()) {
+            setAside(displaced);
+            return;
+        }
+        Optional.ofNullable(reserved).ifPresent(this::setAside);
+        shares.remove(displaced.origin.client(), displaced.place);
+        weights -= displaced.weight;
+        reserved = displaced;
     }
 
     private void await(Pending brought, long nowMicros) {

@@ -89,14 +89,37 @@ final class PendingPool {
         this.me = me;
         this.backlog = new Backlog(settings, unit());
         this.awaited = new Awaited(backlog, pending::get);
-        this.safe = new SafePlaces(backlog, awaited::bytesMax, me, settings.leaderTimeoutMicros());
+        this.safe = new SafePlaces(backlog, awaited::bytesMax, this::isBrought, me, settings.leaderTimeoutMicros());
         awaited.resize(replicas);
     }
 
-    /** Whether the group can order one more envelope in time. The largest user makes room for smaller ones. */
-    boolean isInTime(ClientId client, ByteString envelope, long nowMicros, Consumer<ByteString> displaced) {
-        return safe.isTurnOf(client, weight(envelope), nowMicros)
-                || makesRoom(client, weight(envelope), inTimeBytesMax(), displaced);
+    /**
+     * Whether the group can order one more envelope in time. The largest user makes room for smaller ones. An envelope
+     * that is refused or displaced queues for a safe place, and a large one does so at once.
+     */
+    boolean isInTime(
+            ClientId client, ByteString envelope, Digest digest, long nowMicros, Consumer<ByteString> displaced) {
+        long weight = weight(envelope);
+        if (safe.isLarge(weight)) {
+            safe.queue(client, digest, weight, nowMicros);
+        }
+        boolean isInTime = safe.isTurnOf(digest, nowMicros)
+                || makesRoom(client, weight, inTimeBytesMax(), gone -> {
+                    displaced.accept(gone.envelope);
+                    if (gone.origin.via() == me) {
+                        safe.queue(gone.origin.client(), gone.digest, gone.weight, nowMicros);
+                    }
+                });
+        if (!isInTime) {
+            safe.queue(client, digest, weight, nowMicros);
+        }
+        return isInTime;
+    }
+
+    /** Whether it is pending, and its client has sent it here. */
+    private boolean isBrought(Digest envelope) {
+        Pending waiting = pending.get(envelope);
+        return waiting != null && waiting.origin.via() == me;
     }
 
     private long inTimeBytesMax() {
@@ -104,22 +127,15 @@ final class PendingPool {
     }
 
     /**
-     * On a request at a follower, if the pool is full: drop what the leader may never order. That is what peers have
-     * forwarded and, if the request can be awaited, what has been pending for a timeout. Awaited envelopes stay.
+     * On a request at a follower: see to what the leader may never order. If the pool is full, drop what only peers have
+     * forwarded. What clients have brought is awaited in its turn.
      */
-    void dropAbandonedFor(ByteString request, long nowMicros) {
-        long weight = weight(request);
-        boolean canAwait = awaited.hasRoom(weight);
-        int before = -1;
-        while (before != pending.size() && !hasRoom(weight, Math.min(BYTES_MAX, inTimeBytesMax()))) {
-            before = pending.size();
-            Stream<Pending> old = byArrival.values().stream()
-                    .takeWhile(next -> canAwait && nowMicros - next.arrivedMicros >= settings.leaderTimeoutMicros());
-            Stream.concat(forwards.oldestFirst().map(pending::get), old)
-                    .filter(next -> next.place < 0)
-                    .findFirst()
-                    .ifPresent(next -> remove(next.digest));
+    void clearWayFor(ByteString request, long nowMicros) {
+        while (forwards.oldestNotBrought().isPresent()
+                && !hasRoom(weight(request), Math.min(BYTES_MAX, inTimeBytesMax()))) {
+            remove(forwards.oldestNotBrought().orElseThrow());
         }
+        awaited.fill(nowMicros);
     }
 
     /** Whether it is pending now. */
@@ -148,6 +164,7 @@ final class PendingPool {
             shares.remove(origin.client(), waiting.arrival());
         }
         if (waiting != null && origin.via() == me && waiting.place < 0) {
+            forwards.brought(digest);
             awaited.offer(waiting, origin, nowMicros);
         }
         return waiting != null;
@@ -172,11 +189,11 @@ final class PendingPool {
         return pending.size() < settings.pendingEnvelopesMax() && isWithin;
     }
 
-    private boolean makesRoom(ClientId client, long weight, long bytesMax, Consumer<ByteString> displaced) {
+    private boolean makesRoom(ClientId client, long weight, long bytesMax, Consumer<Pending> displaced) {
         boolean isPossible = true;
         while (isPossible && !hasRoom(weight, bytesMax)) {
             Optional<Digest> newest = shares.toMakeRoomFor(client, weight);
-            newest.map(pending::get).filter(gone -> !gone.proposed).ifPresent(gone -> displaced.accept(gone.envelope));
+            newest.map(pending::get).filter(gone -> !gone.proposed).ifPresent(displaced);
             newest.ifPresent(this::remove);
             isPossible = newest.isPresent();
         }
@@ -312,6 +329,7 @@ final class PendingPool {
                 Optional.ofNullable(pending.get(digest)).ifPresent(this::waitsOn);
             } else {
                 remove(digest);
+                safe.dequeue(digest);
             }
         }
         forgetSpent(validation);

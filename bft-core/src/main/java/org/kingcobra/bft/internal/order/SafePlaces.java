@@ -1,26 +1,35 @@
 package org.kingcobra.bft.internal.order;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.order.PendingPool.Origin;
 import org.kingcobra.bft.internal.order.PendingPool.Pending;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Places in the pool that lie beyond the backlog, and from which nothing is displaced (rule 9).
  *
  * <p>Each peer has room for what a correct follower may await, so that none blames a correct leader. The clients have
- * one place for a large envelope, which small ones would always displace. They take turns at it. Large envelopes get a
- * place once in a period, so they cannot take over the group.
+ * room for envelopes that were turned away, and one place for a large one. They queue for both, so nobody starves. Large
+ * envelopes get a place once in a period, so they cannot take over the group.
  */
 final class SafePlaces {
-    private static final int TURNS_MAX = 64;
+    private static final int TURNS_MAX = 1_024;
+
+    /** Large envelopes can still queue when others have filled the queue. */
+    private static final int LARGE_TURNS_MORE = 64;
 
     /** A refused client asks again within half of this. */
     private static final long TURN_KEPT_MICROS = 1_000_000;
+
+    private record Turn(ClientId client, long weight, long askedMicros) {}
 
     /** The places for what came through one replica. */
     private static final class Room {
@@ -33,19 +42,23 @@ final class SafePlaces {
 
     private final Backlog backlog;
     private final LongSupplier awaitedBytesMax;
+    private final Predicate<Digest> isBrought;
     private final int me;
     private final long timeoutMicros;
     private final Map<Integer, Room> rooms = new TreeMap<>();
     private final Map<Pending, Place> places = new LinkedHashMap<>();
 
-    /** When each client last asked for the place, in the order in which they first did. */
-    private final Map<ClientId, Long> turns = new LinkedHashMap<>();
+    /** The queue, first in first out. A client has one envelope in it. */
+    private final Map<Digest, Turn> turns = new LinkedHashMap<>();
 
+    private final Set<ClientId> queued = new LinkedHashSet<>();
+    private long sweepMicros = Long.MIN_VALUE;
     private long weights;
 
-    SafePlaces(Backlog backlog, LongSupplier awaitedBytesMax, int me, long timeoutMicros) {
+    SafePlaces(Backlog backlog, LongSupplier awaitedBytesMax, Predicate<Digest> isBrought, int me, long timeoutMicros) {
         this.backlog = backlog;
         this.awaitedBytesMax = awaitedBytesMax;
+        this.isBrought = isBrought;
         this.me = me;
         this.timeoutMicros = timeoutMicros;
     }
@@ -54,48 +67,80 @@ final class SafePlaces {
         return rooms.computeIfAbsent(via, unused -> new Room());
     }
 
-    private boolean isLarge(long weight) {
+    boolean isLarge(long weight) {
         return weight > backlog.largeBytes();
     }
 
     /** However fast the group is, half of the pool stays open to all. */
-    private boolean isWithinLimits(Room room, long weight) {
-        return room.smallWeights + weight <= awaitedBytesMax.getAsLong()
-                && weights + weight <= PendingPool.BYTES_MAX / 2;
+    private boolean fits(Room room, long weight, long roomBytes) {
+        return room.smallWeights + weight <= roomBytes && weights + weight <= PendingPool.BYTES_MAX / 2;
     }
 
     private boolean isFree(Room room, long weight, long nowMicros) {
         return !room.isReservedTaken && (!isLarge(weight) || room.largeFromMicros <= nowMicros);
     }
 
-    /** Whether a client's own envelope gets the place now. If it is large and does not, the client queues. */
-    boolean isTurnOf(ClientId client, long weight, long nowMicros) {
-        if (!isLarge(weight)) {
+    /** A client's envelope joins the queue, or keeps its turn. It loses that if it is neither pending nor sent again. */
+    void queue(ClientId client, Digest envelope, long weight, long nowMicros) {
+        boolean hasRoom = turns.size() < TURNS_MAX + (isLarge(weight) ? LARGE_TURNS_MORE : 0);
+        if (turns.containsKey(envelope) || (hasRoom && queued.add(client))) {
+            turns.put(envelope, new Turn(client, weight, nowMicros));
+        }
+        if (nowMicros >= sweepMicros) {
+            sweepMicros = nowMicros + TURN_KEPT_MICROS / 8;
+            turns.entrySet().stream()
+                    .filter(turn -> nowMicros - turn.getValue().askedMicros > TURN_KEPT_MICROS)
+                    .map(Map.Entry::getKey)
+                    .filter(isBrought.negate())
+                    .toList()
+                    .forEach(this::dequeue);
+        }
+    }
+
+    void dequeue(Digest envelope) {
+        Turn gone = turns.isEmpty() ? null : turns.remove(envelope);
+        if (gone != null) {
+            queued.remove(gone.client);
+        }
+    }
+
+    /** Whether a queued envelope gets a place now. Room is kept for those before it, of which large ones count apart. */
+    boolean isTurnOf(Digest envelope, long nowMicros) {
+        Turn own = turns.isEmpty() ? null : turns.get(envelope);
+        if (own == null) {
             return false;
         }
-        turns.values().removeIf(askedMicros -> nowMicros - askedMicros > TURN_KEPT_MICROS);
-        if (turns.size() < TURNS_MAX || turns.containsKey(client)) {
-            turns.put(client, nowMicros);
+        boolean isLarge = isLarge(own.weight);
+        long aheadMax = isLarge ? 0 : backlog.largeBytes();
+        long ahead = 0;
+        for (Turn turn : turns.values()) {
+            if (turn.client.equals(own.client) || ahead > aheadMax) {
+                break;
+            }
+            ahead += isLarge(turn.weight) == isLarge ? turn.weight : 0;
         }
-        return turns.keySet().iterator().next().equals(client) && isFree(room(me), weight, nowMicros);
+        return isLarge
+                ? ahead == 0 && isFree(room(me), own.weight, nowMicros)
+                : fits(room(me), ahead + own.weight, aheadMax);
     }
 
     /** Returns whether the envelope has got a place now. */
     boolean offer(Pending waiting, Origin origin, long nowMicros) {
         boolean isForwarded = origin.via() != me;
-        if ((!isForwarded && !isLarge(waiting.weight)) || places.containsKey(waiting)) {
+        if ((!isForwarded && !isTurnOf(waiting.digest, nowMicros)) || places.containsKey(waiting)) {
             return false;
         }
         Room room = room(origin.via());
-        if (isForwarded && isWithinLimits(room, waiting.weight)) {
+        if (isForwarded ? fits(room, waiting.weight, awaitedBytesMax.getAsLong()) : !isLarge(waiting.weight)) {
             room.smallWeights += waiting.weight;
             places.put(waiting, new Place(room, false));
-        } else if (isForwarded
-                ? isFree(room, waiting.weight, nowMicros)
-                : isTurnOf(origin.client(), waiting.weight, nowMicros)) {
+        } else if (isFree(room, waiting.weight, nowMicros)) {
             reserve(room, waiting, isForwarded, nowMicros);
         } else {
             return false;
+        }
+        if (!isForwarded) { // A forwarded envelope may be dropped again, and needs its turn then.
+            dequeue(waiting.digest);
         }
         weights += waiting.weight;
         return true;
@@ -107,9 +152,6 @@ final class SafePlaces {
         places.put(waiting, new Place(room, true));
         if (isLarge(waiting.weight)) {
             room.largeFromMicros = nowMicros + (isForwarded ? timeoutMicros / 2 : timeoutMicros);
-        }
-        if (!isForwarded) {
-            turns.remove(waiting.origin.client());
         }
     }
 

@@ -60,15 +60,15 @@ class CrowdedPoolTest {
     }
 
     @Test
-    void requestsThatTheirClientsHaveGivenUpMakeRoom() {
+    void requestsThatTheirClientsHaveGivenUpAreAwaitedInTurn() {
         OrderingReplica follower = replica(1);
         for (int i = 0; i < 32; i++) {
             assertEquals(
                     Admission.Outcome.TAKEN,
                     follower.submit(envelope("" + i), 1).outcome());
         }
-        // The five awaited ones are ordered late, so the bound shrinks below what remains.
-        List<Batch> awaited = List.of(Scene.batch("0", "1", "2"), Scene.batch("3", "4"));
+        // The six awaited ones are ordered late, so the bound shrinks below what remains.
+        List<Batch> awaited = List.of(Scene.batch("0", "1", "2"), Scene.batch("3", "4", "5"));
         for (int sequence = 1; sequence <= awaited.size(); sequence++) {
             Batch batch = awaited.get(sequence - 1);
             Message decided = new Message.Decided(Scene.certificate(SignedKind.ACCEPT, 0, sequence, batch), batch);
@@ -79,8 +79,7 @@ class CrowdedPoolTest {
         assertEquals(
                 Admission.Outcome.BUSY,
                 follower.submit(envelope("request"), 700).outcome());
-        assertEquals(
-                Admission.Outcome.TAKEN,
-                follower.submit(envelope("request"), 1_001).outcome());
+        assertTrue(follower.step(new Event.Tick(), 1_200)
+                .contains(new Effect.Send(0, new Message.Forward(envelope("6")))));
     }
 }

@@ -19,7 +19,7 @@ import org.kingcobra.bft.model.Digest;
 class ForwardingTest {
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final OrderSettings SETTINGS = new OrderSettings(
-                    8, 1 << 20, 400, 1 << 20, 1 << 16, 1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000)
+                    8, 1 << 20, 400, 1 << 25, 1 << 16, 1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000)
             .withFastFailover();
 
     private final Scene follower = scene(2);
@@ -28,7 +28,7 @@ class ForwardingTest {
 
     private final List<Long> suspicionsMillis = new ArrayList<>();
 
-    private static Scene scene(int seat) {
+    static Scene scene(int seat) {
         return new Scene(seat, Incarnation.first(4), SETTINGS, new Scene.Trust() {
             @Override
             public Applicant admits(ByteString envelope, Digest digest) {
@@ -156,6 +156,39 @@ class ForwardingTest {
 
         assertEquals(
                 Admission.Outcome.TAKEN, submit(follower, envelope(1, 200_000)).outcome());
+    }
+
+    /** Each of 32 clients has one small envelope pending, so none of them makes room. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 8_000, 30_000})
+    void aRefusedEnvelopeGetsASafePlaceWhenItIsSentAgain(int bytes) {
+        fillWithSmallOnes();
+        assertEquals(
+                Admission.Outcome.BUSY, submit(follower, envelope(1, bytes)).outcome());
+
+        assertEquals(
+                Admission.Outcome.TAKEN, submit(follower, envelope(1, bytes)).outcome());
+
+        assertEquals(Admission.Outcome.BUSY, submit(follower, "2 small").outcome());
+        assertEquals(33, follower.replica.pendingEnvelopes());
+    }
+
+    @Test
+    void roomIsKeptForAnEarlierRefusedEnvelopeUntilItsClientGivesUp() {
+        fillWithSmallOnes();
+        submit(follower, envelope(1, 30_000));
+        submit(follower, "2 later");
+
+        follower.now += 900_000;
+        assertEquals(Admission.Outcome.BUSY, submit(follower, "2 later").outcome());
+        follower.now += 200_000;
+        submit(follower, "2 later");
+
+        assertEquals(Admission.Outcome.TAKEN, submit(follower, "2 later").outcome());
+    }
+
+    private void fillWithSmallOnes() {
+        IntStream.range(0, 32).forEach(key -> submit(follower, (char) ('A' + key) + " small"));
     }
 
     /** Its bytes take far less time than as many bytes of small envelopes. */

@@ -1,0 +1,154 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import org.kingcobra.bft.internal.order.Admitting.Admission;
+
+/**
+ * A faulty leader never orders one envelope. Round after round its accomplices send a follower others, which it orders in
+ * time. Whatever they send, the follower must come to suspect it.
+ */
+class CensorshipProperties {
+    private static final int PATIENCE_MILLIS = 30_000;
+
+    /** So many envelopes, signed by so many keys in turn. */
+    record Burst(int envelopes, int keys, int bytes, boolean isForwarded) {}
+
+    /**
+     * @param holds whether the leader orders each round only after the next one was sent
+     * @param forwardsVictim whether the leader forwards the censored envelope before each round
+     */
+    record Attack(int victimBytes, int roundMillis, boolean holds, boolean forwardsVictim, List<Burst> round) {}
+
+    @Provide
+    Arbitrary<Attack> attacks() {
+        Arbitrary<Integer> bytes = Arbitraries.of(50, 50, 50, 5_000, 12_000, 22_000, 30_000, 40_000, 200_000);
+        Arbitrary<Boolean> coin = Arbitraries.of(false, true);
+        Arbitrary<Burst> bursts = Combinators.combine(
+                        Arbitraries.of(1, 2, 5, 26, 40), Arbitraries.of(1, 2, 5, 40), bytes, coin)
+                .as(Burst::new);
+        return Combinators.combine(
+                        bytes,
+                        Arbitraries.of(300, 700, 900),
+                        coin,
+                        coin,
+                        bursts.list().ofMinSize(1).ofMaxSize(3))
+                .as(Attack::new);
+    }
+
+    @Property(tries = 200)
+    void theLeaderIsSuspected(@ForAll("attacks") Attack attack) {
+        assertSuspectedWithin(PATIENCE_MILLIS, attack);
+    }
+
+    @Example
+    void aDisplacedEnvelopeKeepsItsTimerInTheReservedPlace() {
+        List<Burst> round = List.of(new Burst(1, 1, 22_000, false), new Burst(5, 5, 50, false));
+        assertSuspectedWithin(1_100, new Attack(5_000, 700, false, false, round));
+    }
+
+    @Example
+    void anEnvelopeThatLeftThePoolReturnsToASafePlace() {
+        assertSuspectedWithin(2_000, new Attack(30_000, 700, false, false, List.of(new Burst(26, 5, 50, false))));
+    }
+
+    @Example
+    void aLeaderCannotTakeAnEnvelopesTurnAwayByForwardingIt() {
+        List<Burst> round = List.of(new Burst(1, 1, 50, false), new Burst(2, 2, 200_000, false));
+        assertSuspectedWithin(PATIENCE_MILLIS, new Attack(200_000, 300, true, true, round));
+    }
+
+    private static void assertSuspectedWithin(int millis, Attack attack) {
+        Run run = new Run(attack);
+        for (int now = 0; now < millis && !run.suspects; now += 10) {
+            run.advanceTo(now);
+        }
+        assertTrue(run.suspects, attack::toString);
+    }
+
+    private static final class Run {
+        final Scene follower = ForwardingTest.scene(2);
+        final Attack attack;
+        final ByteString victim;
+        final List<ByteString> unordered = new ArrayList<>();
+        int retryMillis = 50;
+        int envelopes;
+        boolean suspects;
+
+        Run(Attack attack) {
+            this.attack = attack;
+            this.victim = envelope('!', "", attack.victimBytes);
+        }
+
+        static ByteString envelope(int client, String name, int bytes) {
+            return ByteString.copyFromUtf8((char) client + name + "x".repeat(bytes - 1 - name.length()));
+        }
+
+        void advanceTo(int millis) {
+            follower.now = 1 + 1_000L * millis;
+            if (follower.replica.nextWakeMicros() <= follower.now) {
+                watch(follower.tickAt(follower.now));
+            }
+            if (millis % attack.roundMillis == (attack.holds ? 0 : attack.roundMillis - 100)) {
+                playRound(millis);
+            }
+            if (millis >= retryMillis) {
+                retryMillis = millis + (submit(victim, millis) == Admission.Outcome.BUSY ? 200 : 2_000);
+            }
+        }
+
+        void playRound(int millis) {
+            List<ByteString> sent = new ArrayList<>();
+            if (attack.forwardsVictim) {
+                watch(follower.hear(0, new Message.Forward(victim)));
+            }
+            for (Burst burst : attack.round) {
+                for (int i = 0; i < burst.envelopes; i++) {
+                    ByteString envelope = envelope('A' + i % burst.keys, Integer.toString(envelopes++), burst.bytes);
+                    if (burst.isForwarded) {
+                        watch(follower.hear(0, new Message.Forward(envelope)));
+                    }
+                    if (submit(envelope, millis) != Admission.Outcome.BUSY) {
+                        sent.add(envelope);
+                    }
+                }
+            }
+            List<ByteString> due = List.copyOf(attack.holds ? unordered : sent);
+            unordered.clear();
+            unordered.addAll(sent);
+            if (!due.isEmpty()) {
+                long sequence = follower.replica.executed() + 1;
+                watch(follower.decides(sequence, Batch.of(due)));
+                watch(follower.executes(sequence));
+            }
+        }
+
+        Admission.Outcome submit(ByteString envelope, int millis) {
+            Admission admission = follower.replica.submit(envelope, follower.now);
+            if (admission.displaced().contains(victim)) {
+                retryMillis = Math.min(retryMillis, millis + 200);
+            }
+            watch(follower.replica.step(new Event.Settled(), follower.now));
+            return admission.outcome();
+        }
+
+        /** The leader answers every PING. */
+        void watch(List<Effect> effects) {
+            List<String> said = Scene.said(effects);
+            suspects |= said.contains("Suspect");
+            if (said.contains("Ping >0")) {
+                watch(follower.hear(0, new Message.Pong()));
+            }
+        }
+    }
+}
