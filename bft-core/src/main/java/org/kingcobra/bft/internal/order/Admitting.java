@@ -87,14 +87,19 @@ public final class Admitting {
             return Admission.busy("this client is not permitted");
         }
         PendingPool.Origin origin = new PendingPool.Origin(applicant.client().get(), via);
-        if (via == state.me && known.isEmpty() && !state.leads()) {
-            state.pool.clearWayFor(envelope, state.nowMicros);
+        boolean isNew = known.isEmpty();
+        if (via == state.me && !state.leads()) {
+            // A faulty peer's FORWARD must neither get an envelope past the bound, nor expose it to being dropped.
+            isNew |= state.pool.dropIfOnlyForwarded(digest);
+            if (isNew) {
+                state.pool.clearWayFor(envelope, state.nowMicros);
+            }
         }
         List<ByteString> displaced = new ArrayList<>();
         boolean isTaken = mayHaveMorePending(origin)
-                && (known.isPresent() || isInTime(origin, envelope, digest, displaced))
+                && (!isNew || isInTime(origin, envelope, digest, displaced))
                 && state.pool.add(origin, envelope, digest, state.nowMicros);
-        if (known.isPresent()) {
+        if (!isNew) {
             return Admission.KNOWN;
         }
         return isTaken

@@ -103,7 +103,7 @@ final class PendingPool {
         if (safe.isLarge(weight)) {
             safe.queue(client, digest, weight, nowMicros);
         }
-        boolean isInTime = safe.isTurnOf(digest, nowMicros)
+        boolean isInTime = safe.claimsTurn(digest, nowMicros)
                 || makesRoom(client, weight, inTimeBytesMax(), gone -> {
                     displaced.accept(gone.envelope);
                     if (gone.origin.via() == me) {
@@ -127,15 +127,29 @@ final class PendingPool {
     }
 
     /**
-     * On a request at a follower: see to what the leader may never order. If the pool is full, drop what only peers have
+     * On a request at a follower: see to what the leader may never order. If the pool is full, drop what peers have
      * forwarded. What clients have brought is awaited in its turn.
      */
     void clearWayFor(ByteString request, long nowMicros) {
-        while (forwards.oldestNotBrought().isPresent()
-                && !hasRoom(weight(request), Math.min(BYTES_MAX, inTimeBytesMax()))) {
-            remove(forwards.oldestNotBrought().orElseThrow());
+        int before = -1;
+        while (before != pending.size() && !hasRoom(weight(request), Math.min(BYTES_MAX, inTimeBytesMax()))) {
+            before = pending.size();
+            forwards.oldestFirst()
+                    .map(pending::get)
+                    .filter(next -> next.place < 0)
+                    .findFirst()
+                    .ifPresent(next -> remove(next.digest));
         }
         awaited.fill(nowMicros);
+    }
+
+    /** Drops an envelope that only a peer has forwarded, and returns whether there was one. */
+    boolean dropIfOnlyForwarded(Digest envelope) {
+        boolean isOnlyForwarded = pending.containsKey(envelope) && !isBrought(envelope);
+        if (isOnlyForwarded) {
+            remove(envelope);
+        }
+        return isOnlyForwarded;
     }
 
     /** Whether it is pending now. */
@@ -164,7 +178,6 @@ final class PendingPool {
             shares.remove(origin.client(), waiting.arrival());
         }
         if (waiting != null && origin.via() == me && waiting.place < 0) {
-            forwards.brought(digest);
             awaited.offer(waiting, origin, nowMicros);
         }
         return waiting != null;

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -29,7 +31,21 @@ final class SafePlaces {
     /** A refused client asks again within half of this. */
     private static final long TURN_KEPT_MICROS = 1_000_000;
 
-    private record Turn(ClientId client, long weight, long askedMicros) {}
+    /** A leader steers the bound by its pace. Both marks stay, so that no change of the bound lets others pass for ever. */
+    private static final class Turn {
+        final ClientId client;
+        final long weight;
+        long askedMicros;
+        boolean wasLarge;
+
+        /** It was first and did not fit, so nobody passes it. */
+        boolean isOwed;
+
+        Turn(ClientId client, long weight) {
+            this.client = client;
+            this.weight = weight;
+        }
+    }
 
     /** The places for what came through one replica. */
     private static final class Room {
@@ -84,7 +100,9 @@ final class SafePlaces {
     void queue(ClientId client, Digest envelope, long weight, long nowMicros) {
         boolean hasRoom = turns.size() < TURNS_MAX + (isLarge(weight) ? LARGE_TURNS_MORE : 0);
         if (turns.containsKey(envelope) || (hasRoom && queued.add(client))) {
-            turns.put(envelope, new Turn(client, weight, nowMicros));
+            Turn turn = turns.computeIfAbsent(envelope, unused -> new Turn(client, weight));
+            turn.askedMicros = nowMicros;
+            turn.wasLarge |= isLarge(weight);
         }
         if (nowMicros >= sweepMicros) {
             sweepMicros = nowMicros + TURN_KEPT_MICROS / 8;
@@ -104,34 +122,42 @@ final class SafePlaces {
         }
     }
 
-    /** Whether a queued envelope gets a place now. Room is kept for those before it, of which large ones count apart. */
-    boolean isTurnOf(Digest envelope, long nowMicros) {
+    /** A queued envelope asks whether it gets a place now. Room is kept for those before it. Large ones count apart. */
+    boolean claimsTurn(Digest envelope, long nowMicros) {
         Turn own = turns.isEmpty() ? null : turns.get(envelope);
         if (own == null) {
             return false;
         }
-        boolean isLarge = isLarge(own.weight);
-        long aheadMax = isLarge ? 0 : backlog.largeBytes();
+        own.wasLarge |= isLarge(own.weight);
         long ahead = 0;
         for (Turn turn : turns.values()) {
-            if (turn.client.equals(own.client) || ahead > aheadMax) {
+            if (turn == own) {
                 break;
+            } else if (turn.wasLarge == own.wasLarge) {
+                ahead += turn.weight;
+                if (own.wasLarge || turn.isOwed || ahead > backlog.largeBytes()) {
+                    return false;
+                }
             }
-            ahead += isLarge(turn.weight) == isLarge ? turn.weight : 0;
         }
-        return isLarge
-                ? ahead == 0 && isFree(room(me), own.weight, nowMicros)
-                : fits(room(me), ahead + own.weight, aheadMax);
+        if (own.wasLarge) {
+            return isFree(room(me), own.weight, nowMicros);
+        }
+        boolean fits = fits(room(me), ahead + own.weight, backlog.largeBytes());
+        own.isOwed |= !fits && ahead == 0;
+        return fits;
     }
 
     /** Returns whether the envelope has got a place now. */
     boolean offer(Pending waiting, Origin origin, long nowMicros) {
         boolean isForwarded = origin.via() != me;
-        if ((!isForwarded && !isTurnOf(waiting.digest, nowMicros)) || places.containsKey(waiting)) {
+        if ((!isForwarded && !claimsTurn(waiting.digest, nowMicros)) || places.containsKey(waiting)) {
             return false;
         }
         Room room = room(origin.via());
-        if (isForwarded ? fits(room, waiting.weight, awaitedBytesMax.getAsLong()) : !isLarge(waiting.weight)) {
+        if (isForwarded
+                ? fits(room, waiting.weight, awaitedBytesMax.getAsLong())
+                : !requireNonNull(turns.get(waiting.digest)).wasLarge) {
             room.smallWeights += waiting.weight;
             places.put(waiting, new Place(room, false));
         } else if (isFree(room, waiting.weight, nowMicros)) {

@@ -50,6 +50,19 @@ class CrowdedPoolTest {
     }
 
     @Test
+    void aPeerGetsNothingPastAFollowersBoundByForwardingItFirst() {
+        OrderingReplica follower = replica(1);
+        forwardMany(3, follower);
+
+        for (int i = 63; i >= 0; i--) {
+            follower.step(new Event.Received(3, new Message.Forward(envelope("3." + i))), 2);
+            follower.submit(envelope("3." + i), 2);
+        }
+
+        assertEquals(32, follower.pendingEnvelopes());
+    }
+
+    @Test
     void onePeerFillsASixteenthOfTheLeadersPool() {
         OrderingReplica leader = replica(0);
         forwardMany(1, leader);

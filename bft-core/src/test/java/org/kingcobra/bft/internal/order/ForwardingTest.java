@@ -187,6 +187,33 @@ class ForwardingTest {
         assertEquals(Admission.Outcome.TAKEN, submit(follower, "2 later").outcome());
     }
 
+    /** Otherwise a leader could raise and lower the bound so that the envelope is always in the wrong queue. */
+    @Test
+    void anEnvelopeThatWasLargeKeepsItsTurnAmongLargeOnesWhenTheBoundGrows() {
+        submit(follower, envelope(3, 40_000));
+        assertEquals(
+                Admission.Outcome.BUSY, submit(follower, envelope(1, 140_000)).outcome());
+        order(Scene.batch(envelope(3, 40_000)));
+        order(Scene.batch(IntStream.range(0, 150).mapToObj(i -> "2 " + i).toArray(String[]::new)));
+        submit(follower, "2 small");
+        follower.now += 1_000L * TIMEOUT_MILLIS;
+
+        assertEquals(
+                Admission.Outcome.BUSY, submit(follower, envelope(4, 900_000)).outcome());
+    }
+
+    @Test
+    void nobodyPassesAnEnvelopeThatWasFirstInTheQueueAndDidNotFit() {
+        fillWithSmallOnes();
+        List.of(envelope(3, 20_000), envelope(3, 20_000), envelope(1, 20_000), envelope(1, 20_000), "2 later")
+                .forEach(envelope -> submit(follower, envelope));
+        order(Scene.batch(envelope(3, 20_000)));
+
+        assertEquals(Admission.Outcome.BUSY, submit(follower, "2 later").outcome());
+        assertEquals(
+                Admission.Outcome.TAKEN, submit(follower, envelope(1, 20_000)).outcome());
+    }
+
     private void fillWithSmallOnes() {
         IntStream.range(0, 32).forEach(key -> submit(follower, (char) ('A' + key) + " small"));
     }
