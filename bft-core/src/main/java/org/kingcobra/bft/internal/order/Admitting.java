@@ -92,7 +92,7 @@ public final class Admitting {
             // A faulty peer's FORWARD must neither get an envelope past the bound, nor expose it to being dropped.
             isNew |= state.pool.dropIfOnlyForwarded(digest);
             if (isNew) {
-                state.pool.clearWayFor(envelope, state.nowMicros);
+                state.pool.dropForwardedFor(envelope);
             }
         }
         List<ByteString> displaced = new ArrayList<>();

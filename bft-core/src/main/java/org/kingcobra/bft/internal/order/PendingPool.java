@@ -126,11 +126,8 @@ final class PendingPool {
         return backlog.bytesMax() + safe.weights();
     }
 
-    /**
-     * On a request at a follower: see to what the leader may never order. If the pool is full, drop what peers have
-     * forwarded. What clients have brought is awaited in its turn.
-     */
-    void clearWayFor(ByteString request, long nowMicros) {
+    /** On a request at a follower, if the pool is full: drop what peers have forwarded. The leader may never order it. */
+    void dropForwardedFor(ByteString request) {
         int before = -1;
         while (before != pending.size() && !hasRoom(weight(request), Math.min(BYTES_MAX, inTimeBytesMax()))) {
             before = pending.size();
@@ -140,7 +137,6 @@ final class PendingPool {
                     .findFirst()
                     .ifPresent(next -> remove(next.digest));
         }
-        awaited.fill(nowMicros);
     }
 
     /** Drops an envelope that only a peer has forwarded, and returns whether there was one. */

@@ -80,7 +80,7 @@ class CrowdedPoolTest {
                     Admission.Outcome.TAKEN,
                     follower.submit(envelope("" + i), 1).outcome());
         }
-        // The six awaited ones are ordered late, so the bound shrinks below what remains.
+        // The six awaited ones are ordered, and no further request comes.
         List<Batch> awaited = List.of(Scene.batch("0", "1", "2"), Scene.batch("3", "4", "5"));
         for (int sequence = 1; sequence <= awaited.size(); sequence++) {
             Batch batch = awaited.get(sequence - 1);
@@ -89,10 +89,7 @@ class CrowdedPoolTest {
             follower.step(new Event.Executed(sequence, Optional.empty(), List.of()), 600);
         }
 
-        assertEquals(
-                Admission.Outcome.BUSY,
-                follower.submit(envelope("request"), 700).outcome());
-        assertTrue(follower.step(new Event.Tick(), 1_200)
+        assertTrue(follower.step(new Event.Tick(), 1_100)
                 .contains(new Effect.Send(0, new Message.Forward(envelope("6")))));
     }
 }
