@@ -71,7 +71,7 @@ final class Awaited {
     /** Its client has brought it. The largest user makes room. Without room, it is spare. */
     void offer(Pending brought, Origin origin, long nowMicros) {
         brought.origin = origin;
-        fill(nowMicros);
+        reserveOldest(nowMicros);
         if (brought.place >= 0) {
             return;
         }
@@ -89,10 +89,14 @@ final class Awaited {
         }
     }
 
-    /** While the reserved place is free: await the oldest spare one. */
-    void fill(long nowMicros) {
-        while (reserved == null && !spare.isEmpty()) {
-            await(spare.firstEntry().getValue(), nowMicros);
+    /**
+     * If the reserved place is free: give it to the oldest spare one. Other room is left to newcomers. The leader orders the
+     * oldest next, so their timers alone would hide a slow one.
+     */
+    void reserveOldest(long nowMicros) {
+        if (reserved == null && !spare.isEmpty()) {
+            reserved = spare.firstEntry().getValue();
+            startTimer(reserved, nowMicros);
         }
     }
 
@@ -108,11 +112,15 @@ final class Awaited {
         reserved = displaced;
     }
 
-    private void await(Pending brought, long nowMicros) {
+    private void startTimer(Pending brought, long nowMicros) {
         spare.remove(brought.arrival());
         brought.place = places++;
         brought.sinceMicros = nowMicros;
         byPlace.put(brought.place, brought);
+    }
+
+    private void await(Pending brought, long nowMicros) {
+        startTimer(brought, nowMicros);
         if (isWithinLimit(brought.weight)) {
             shares.add(brought.origin.client(), brought.place, new Shares.Part(brought.digest, brought.weight));
             weights += brought.weight;

@@ -134,7 +134,7 @@ public final class OrderingReplica {
             timers.forwarding.onExecuted(batch);
             state.pool.ordered(batch, state.nowMicros);
             state.pool.remove(batch, done.waitingOn(), state.validation);
-            state.pool.awaited.fill(state.nowMicros);
+            state.pool.awaited.reserveOldest(state.nowMicros);
         });
         state.progressed();
         done.nextRoster().ifPresent(state::follow);
