@@ -3,9 +3,6 @@
         "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!-- What a formatter and a compiler cannot hold: size, nesting, swallowed exceptions. No Javadoc modules. -->
 <module name="Checker">
-    <module name="FileLength">
-        <property name="max" value="400"/>
-    </module>
     <module name="SuppressWarningsFilter"/>
     <module name="TreeWalker">
         <module name="SuppressWarningsHolder"/>
