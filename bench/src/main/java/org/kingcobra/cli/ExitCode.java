@@ -14,5 +14,8 @@ public final class ExitCode {
     /** The group could not be started or did not answer. */
     public static final int GROUP_FAILED = 3;
 
+    /** The group has recorded an approval, and has changed nothing yet: other key holders must run the same command. */
+    public static final int APPROVALS_NEEDED = 4;
+
     private ExitCode() {}
 }

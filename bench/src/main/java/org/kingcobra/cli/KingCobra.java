@@ -30,7 +30,8 @@ import picocli.CommandLine.TypeConversionException;
             "0:all went well",
             "1:it ran and found something wrong (a malformed line, an invariant that failed)",
             "2:an option or a file is not what was expected; nothing on standard output",
-            "3:the group could not be started or did not answer, or the output could not be written"
+            "3:the group could not be started or did not answer, or the output could not be written",
+            "4:an approval was recorded, and other key holders must run the same command"
         })
 public final class KingCobra {
     private KingCobra() {}

@@ -43,14 +43,18 @@ public enum HostStatus implements Status {
     NOT_READABLE(15),
     /** The command alone costs more work than a client may ask of one batch: ask for less at a time. */
     TOO_MUCH_WORK(16),
-    /** Only the authority of the genesis may ask for this. */
+    /** Only a key of the newest configuration's authority may ask for this. */
     NOT_THE_AUTHORITY(17),
     /** Another configuration is waiting for its endorsements: ask again later. */
     RECONFIGURATION_UNDER_WAY(18),
     /** The change does not fit the group's configuration; the result says why. */
     RECONFIGURATION_REFUSED(19),
     /** The group does not serve this client: ask its authority for a permit. */
-    CLIENT_NOT_PERMITTED(20);
+    CLIENT_NOT_PERMITTED(20),
+    /** The approval was recorded. The command takes effect when more keys of the authority send it; the result says how many. */
+    APPROVAL_RECORDED(30),
+    /** The authority's command names another configuration than the newest; the result says which that is. */
+    CONFIGURATION_CHANGED(31);
 
     private final int code;
 

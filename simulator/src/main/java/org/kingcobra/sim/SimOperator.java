@@ -130,7 +130,7 @@ final class SimOperator implements Observer {
         }));
     }
 
-    private void command(String what, ByteString payload, Predicate<Configuration> isDone) {
+    private void command(String what, AuthorityCommands.Command payload, Predicate<Configuration> isDone) {
         steps.add(new Step(what, host -> {
             boolean hasEnded = isDone.test(host.configurations().newest());
             if (!hasEnded && !isProposed(host) && (sent.isEmpty() || looks % LOOKS_PER_REPEAT == 0)) {
@@ -173,10 +173,11 @@ final class SimOperator implements Observer {
     }
 
     /** It shares the first client's machine. A spent command may have been refused, so it is signed anew. */
-    private void submit(ByteString payload, ReplicaHost host) {
+    private void submit(AuthorityCommands.Command command, ReplicaHost host) {
         int node = group.seats();
         if (sent.isEmpty() || host.isSpent(sent.get())) {
             Identity authority = group.parties().authority();
+            ByteString payload = command.in(host.configurations().newest().number());
             operation = Math.max(operation + 1, host.firstFreeOperation(authority.id()));
             ByteString bytes = new EnvelopeSigner(group.parties().groupId(), authority)
                     .sign(operation, operation, List.of(new RequestedOperation(AuthorityCommands.TAG, payload)));

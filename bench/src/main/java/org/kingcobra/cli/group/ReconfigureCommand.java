@@ -3,7 +3,9 @@ package org.kingcobra.cli.group;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,6 +22,7 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -38,7 +41,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "reconfigure",
-        description = "Changes the replicas or the permitted clients of a running group, signed by its authority.",
+        description = "Changes the replicas, the permitted clients or the authority of a running group.",
         subcommands = HelpCommand.class,
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -63,13 +66,19 @@ final class ReconfigureCommand implements Callable<Integer> {
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long a change may take (default: 300)")
     private int timeoutSeconds = 300;
 
+    @Option(
+            names = "--if-configuration",
+            paramLabel = "N",
+            description = "refuse unless N is the group's newest configuration")
+    private Optional<Long> expected = Optional.empty();
+
     /** Without a subcommand it shows the configuration in force. */
     @Override
     public Integer call() throws UsageException {
-        return run(GroupAuthority::configuration);
+        return run(authority -> describe(authority.configuration()));
     }
 
-    @Command(name = "key", description = "Writes a new voting key to NAME.p12, and prints its public half.")
+    @Command(name = "key", description = "Writes a new key to NAME.p12, and prints its public half.")
     int key(@Parameters(paramLabel = "NAME") String name) throws UsageException {
         GroupConfig config = group.load();
         Identity made = GroupFileOptions.checked(() -> {
@@ -126,6 +135,26 @@ final class ReconfigureCommand implements Callable<Integer> {
         return perform(GroupAuthority::withdraw);
     }
 
+    @Command(
+            name = "authority",
+            description = "Hands the group over to these keys. K of them must then run each command.")
+    int authority(
+            @Parameters(paramLabel = "K", index = "0") int threshold,
+            @Parameters(paramLabel = "KEY", index = "1..*", arity = "1..*", description = KEY) List<String> names)
+            throws UsageException {
+        List<ClientId> keys = new ArrayList<>();
+        for (String name : names) {
+            keys.add(publicKey(name));
+        }
+        Authority next = GroupFileOptions.checked(() -> new Authority(keys, threshold));
+        return run(authority -> describe(record(authority, authority.transferTo(next))));
+    }
+
+    @Command(name = "retract", description = "Takes back this key's approvals that still wait for other keys.")
+    int retract() throws UsageException {
+        return perform(GroupAuthority::retract);
+    }
+
     @Command(name = "await", description = "Waits until a seat's holder has caught up and votes, and updates the file.")
     int await(@Parameters(paramLabel = "ID") int id) throws UsageException {
         return run(authority -> record(authority, authority.awaitVoting(id)));
@@ -146,6 +175,11 @@ final class ReconfigureCommand implements Callable<Integer> {
     int revoke(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
         return perform(authority -> authority.revoke(client));
+    }
+
+    private static String describe(Configuration configuration) {
+        return configuration
+                + configuration.authority().map(keys -> ", governed by " + keys).orElse("");
     }
 
     private ClientId publicKey(String key) throws UsageException {
@@ -177,10 +211,15 @@ final class ReconfigureCommand implements Callable<Integer> {
     private int run(Function<GroupAuthority, ?> action) throws UsageException {
         GroupConfig config = group.load();
         try (Client client = Clients.connect(config, GroupFileOptions.checked(() -> config.identity(signer)))) {
+            GroupAuthority authority = new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds));
             spec.commandLine()
                     .getOut()
-                    .print(action.apply(new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds))) + "\n");
+                    .print(action.apply(expected.map(authority::expecting).orElse(authority)) + "\n");
             return ExitCode.OK;
+        } catch (GroupAuthority.MoreApprovalsNeededException e) {
+            warn("nothing has changed yet: " + e.getMessage()
+                    + ". Another key holder must run the same command within a day");
+            return ExitCode.APPROVALS_NEEDED;
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
         } catch (Reply.CommandFailedException e) {

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -12,7 +13,9 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.AuthorityCommands.Command;
 import org.kingcobra.bft.membership.AuthorityCommands.Seating;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
@@ -28,6 +31,9 @@ import org.kingcobra.bft.state.MalformedStateException;
  *
  * <p>A refusal is a {@link Reply.CommandFailedException} with the reason. A change that takes longer than the timeout
  * is an {@link IllegalStateException}, and may still take effect. An interrupt is a {@link CancellationException}.
+ *
+ * <p>Where the {@link Authority} needs k keys, k key holders make the same call, each with a client of their own. The first
+ * k-1 calls end in a {@link MoreApprovalsNeededException}, and the last one makes the change.
  */
 public final class GroupAuthority {
     private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(5);
@@ -35,15 +41,36 @@ public final class GroupAuthority {
 
     private final Client client;
     private final Duration timeout;
+    private final OptionalLong expectedConfiguration;
 
-    /** Uses a client with the identity of {@link Genesis#authority()}, and does not close it. Waits five minutes. */
+    /** The group has recorded this key's approval, and has changed nothing yet. The message says how many keys have approved. */
+    public static final class MoreApprovalsNeededException extends RuntimeException {
+        MoreApprovalsNeededException(String message) {
+            super(message);
+        }
+    }
+
+    /** Uses a client with a key of {@link Configuration#authority()}, and does not close it. Waits five minutes. */
     public GroupAuthority(Client client) {
         this(client, USUAL_TIMEOUT);
     }
 
     public GroupAuthority(Client client, Duration timeout) {
+        this(client, timeout, OptionalLong.empty());
+    }
+
+    private GroupAuthority(Client client, Duration timeout, OptionalLong expectedConfiguration) {
         this.client = client;
         this.timeout = timeout;
+        this.expectedConfiguration = expectedConfiguration;
+    }
+
+    /**
+     * The same authority, whose commands change this configuration and no other. Once the group has a newer one, they are
+     * refused with {@link HostStatus#CONFIGURATION_CHANGED}. Without this call, a command names the configuration in force.
+     */
+    public GroupAuthority expecting(long configuration) {
+        return new GroupAuthority(client, timeout, OptionalLong.of(configuration));
     }
 
     /** Gives a free seat to a learner. The group makes it a voter when it has caught up: see {@link #awaitVoting}. */
@@ -64,8 +91,13 @@ public final class GroupAuthority {
             changed = awaitBegin(number);
         } catch (IllegalStateException e) {
             // Consents grow stale: a voter that gave one may be gone when the last one arrives.
-            if (execute(AuthorityCommands.withdraw()).isDone()) {
+            Reply withdrawal = execute(AuthorityCommands.withdraw().in(number - 1));
+            if (withdrawal.isDone()) {
                 throw new IllegalStateException("the replacement was withdrawn, because too few other replicas run", e);
+            } else if (withdrawal.is(HostStatus.APPROVAL_RECORDED)) {
+                throw new IllegalStateException(
+                        "the replacement waits, because too few other replicas run: this key has approved its withdrawal, and other key holders must withdraw it too",
+                        e);
             }
             throw e;
         }
@@ -75,7 +107,18 @@ public final class GroupAuthority {
 
     /** Withdraws a replacement to which too few voters have consented, so that another change can be made. */
     public void withdraw() {
-        execute(AuthorityCommands.withdraw()).orThrow();
+        order(AuthorityCommands.withdraw());
+    }
+
+    /** Hands the group over to other keys, or changes the threshold. The old keys can change nothing afterwards. */
+    public Configuration transferTo(Authority next) {
+        next.keys().forEach(GroupAuthority::usable);
+        return change(AuthorityCommands.transferTo(next));
+    }
+
+    /** Takes back all approvals of this key that still wait for other keys. */
+    public void retract() {
+        order(AuthorityCommands.retract());
     }
 
     /** Announces a seat's new {@code host:port}. */
@@ -94,17 +137,17 @@ public final class GroupAuthority {
 
     /** Says which clients the group serves from now on. Others get {@link HostStatus#CLIENT_NOT_PERMITTED}. */
     public void serve(ClientPolicy policy) {
-        execute(AuthorityCommands.serve(policy)).orThrow();
+        order(AuthorityCommands.serve(policy));
     }
 
     /** Puts a client on the list. The policy's registrar may do this too. */
     public void permit(ClientId key) {
-        execute(AuthorityCommands.permit(key)).orThrow();
+        order(AuthorityCommands.permit(key));
     }
 
     /** Takes a client off the list; refused if it is not there. The policy's registrar may do this too. */
     public void revoke(ClientId key) {
-        execute(AuthorityCommands.revoke(key)).orThrow();
+        order(AuthorityCommands.revoke(key));
     }
 
     /** Waits until the seat's holder has caught up and votes. */
@@ -149,16 +192,26 @@ public final class GroupAuthority {
         return key;
     }
 
-    private Configuration change(ByteString command) {
+    private Configuration change(Command command) {
         return awaitBegin(propose(command));
     }
 
-    private long propose(ByteString command) {
+    private long propose(Command command) {
+        return decode(Codec.LONG, order(command));
+    }
+
+    /** Sends a command, and again while another change is under way. Returns the reply of a command that was executed. */
+    private Reply order(Command command) {
         Reply reply = poll(
-                () -> execute(command),
-                answer -> !answer.is(HostStatus.RECONFIGURATION_UNDER_WAY),
+                () -> execute(command.in(
+                        expectedConfiguration.orElseGet(() -> configuration().number()))),
+                answer -> !answer.is(HostStatus.RECONFIGURATION_UNDER_WAY)
+                        && (expectedConfiguration.isPresent() || !answer.is(HostStatus.CONFIGURATION_CHANGED)),
                 "the earlier change to end: a replacement that waits can be withdrawn");
-        return decode(Codec.LONG, reply);
+        if (reply.is(HostStatus.APPROVAL_RECORDED)) {
+            throw new MoreApprovalsNeededException(reply.text());
+        }
+        return reply.orThrow();
     }
 
     private Configuration awaitBegin(long number) {

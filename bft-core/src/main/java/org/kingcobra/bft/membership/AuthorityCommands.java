@@ -3,6 +3,7 @@ package org.kingcobra.bft.membership;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.SeatingProto;
@@ -41,36 +42,62 @@ public final class AuthorityCommands {
         }
     }
 
-    public static ByteString add(int seat, ClientId key, String address) {
+    /** A command that takes effect when enough keys of the authority have sent it for the same configuration. */
+    public static final class Command {
+        private final AuthorityCommandProto encoded;
+
+        private Command(AuthorityCommandProto.Builder encoded) {
+            this.encoded = encoded.build();
+        }
+
+        /** The payload. The group refuses it unless its newest configuration has this number. */
+        public ByteString in(long configuration) {
+            return HostCommand.newBuilder()
+                    .setAuthority(encoded.toBuilder().setConfiguration(configuration))
+                    .build()
+                    .toByteString();
+        }
+    }
+
+    public static Command add(int seat, ClientId key, String address) {
         return encode(of(ReconfigureProto.Kind.ADD, seat).setKey(key.key()).setAddress(address));
     }
 
-    public static ByteString replace(int seat, ClientId key, String address) {
+    public static Command replace(int seat, ClientId key, String address) {
         return encode(of(ReconfigureProto.Kind.REPLACE, seat).setKey(key.key()).setAddress(address));
     }
 
-    public static ByteString move(int seat, String address) {
+    public static Command move(int seat, String address) {
         return encode(of(ReconfigureProto.Kind.MOVE, seat).setAddress(address));
     }
 
-    public static ByteString remove(int seat, boolean mayLowerF) {
+    public static Command remove(int seat, boolean mayLowerF) {
         return encode(of(ReconfigureProto.Kind.REMOVE, seat).setMayLowerF(mayLowerF));
     }
 
-    public static ByteString withdraw() {
+    public static Command withdraw() {
         return encode(of(ReconfigureProto.Kind.WITHDRAW, 0));
     }
 
-    public static ByteString serve(ClientPolicy policy) {
-        return HostCommand.newBuilder().setClientPolicy(policy.encode()).build().toByteString();
+    public static Command transferTo(Authority next) {
+        return new Command(AuthorityCommandProto.newBuilder().setAuthority(next.encode()));
     }
 
-    public static ByteString permit(ClientId client) {
-        return HostCommand.newBuilder().setPermit(client.key()).build().toByteString();
+    /** Takes back the sender's open approvals. It needs no other key. */
+    public static Command retract() {
+        return new Command(AuthorityCommandProto.newBuilder().setRetract(true));
     }
 
-    public static ByteString revoke(ClientId client) {
-        return HostCommand.newBuilder().setRevoke(client.key()).build().toByteString();
+    public static Command serve(ClientPolicy policy) {
+        return new Command(AuthorityCommandProto.newBuilder().setClientPolicy(policy.encode()));
+    }
+
+    public static Command permit(ClientId client) {
+        return new Command(AuthorityCommandProto.newBuilder().setPermit(client.key()));
+    }
+
+    public static Command revoke(ClientId client) {
+        return new Command(AuthorityCommandProto.newBuilder().setRevoke(client.key()));
     }
 
     /** Asks for the {@link Seating}. Any client may. */
@@ -87,7 +114,7 @@ public final class AuthorityCommands {
         return ReconfigureProto.newBuilder().setKind(kind).setSeat(seat);
     }
 
-    private static ByteString encode(ReconfigureProto.Builder change) {
-        return HostCommand.newBuilder().setReconfigure(change).build().toByteString();
+    private static Command encode(ReconfigureProto.Builder change) {
+        return new Command(AuthorityCommandProto.newBuilder().setReconfigure(change));
     }
 }

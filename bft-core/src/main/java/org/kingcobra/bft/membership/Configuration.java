@@ -18,7 +18,10 @@ import org.kingcobra.bft.internal.wire.SeatProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 
-/** The key and address in each seat of a group. Seat numbers are stable, so they may have gaps. Immutable. */
+/**
+ * The key and address in each seat of a group, and its authority. Seat numbers are stable, so they may have gaps.
+ * Immutable.
+ */
 public final class Configuration {
     /** A host name of 253 characters, a port, and some room. */
     public static final int ADDRESS_CHARACTERS_MAX = 300;
@@ -45,6 +48,7 @@ public final class Configuration {
     private final ImmutableMap<ClientId, Integer> seatsByKey;
     private final ImmutableList<Integer> voters;
     private final GroupSize size;
+    private final Optional<Authority> authority;
 
     /** The seats again, because every vote looks one up. */
     private final @Nullable SeatHolder[] bySeat;
@@ -54,7 +58,8 @@ public final class Configuration {
      *
      * @throws IllegalArgumentException if a seat is out of range, two seats share a key, or none votes
      */
-    public Configuration(long number, Map<Integer, SeatHolder> seats) {
+    public Configuration(long number, Map<Integer, SeatHolder> seats, Optional<Authority> authority) {
+        this.authority = authority;
         checkArgument(number >= 0, "expected a configuration number from 0, got %s", number);
         this.number = number;
         this.seats = ImmutableSortedMap.copyOf(seats);
@@ -75,16 +80,30 @@ public final class Configuration {
         this.seats.forEach((seat, holder) -> bySeat[seat] = holder);
     }
 
-    /** Configuration 0: these keys vote in seats 0 to n-1. */
+    /** Configuration 0 of a group without an authority: these keys vote in seats 0 to n-1. */
     public static Configuration first(List<ClientId> replicas) {
+        return first(replicas, Optional.empty());
+    }
+
+    static Configuration first(List<ClientId> replicas, Optional<Authority> authority) {
         TreeMap<Integer, SeatHolder> seats = new TreeMap<>();
         replicas.forEach(key -> seats.put(seats.size(), new SeatHolder(key, "", true)));
-        return new Configuration(0, seats);
+        return new Configuration(0, seats, authority);
     }
 
     /** Counts a group's configurations. The genesis is 0. */
     public long number() {
         return number;
+    }
+
+    /** The keys that may change the group while this is its newest configuration. Empty if the group never changes. */
+    public Optional<Authority> authority() {
+        return authority;
+    }
+
+    /** Whether the key is one of the authority's. */
+    public boolean isAuthorityKey(ClientId key) {
+        return authority.isPresent() && authority.get().includes(key);
     }
 
     /** Voters and learners. */
@@ -134,12 +153,17 @@ public final class Configuration {
     public Configuration with(int seat, SeatHolder holder) {
         TreeMap<Integer, SeatHolder> changed = new TreeMap<>(seats);
         changed.put(seat, holder);
-        return new Configuration(number + 1, changed);
+        return new Configuration(number + 1, changed, authority);
     }
 
     /** The next configuration, without one seat. */
     public Configuration without(int seat) {
-        return new Configuration(number + 1, Maps.filterKeys(seats, other -> other != seat));
+        return new Configuration(number + 1, Maps.filterKeys(seats, other -> other != seat), authority);
+    }
+
+    /** The next configuration, with the same seats under another authority. */
+    public Configuration with(Authority next) {
+        return new Configuration(number + 1, seats, Optional.of(next));
     }
 
     ConfigurationProto encode() {
@@ -149,6 +173,7 @@ public final class Configuration {
                 .setKey(holder.key().key())
                 .setAddress(holder.address())
                 .setVotes(holder.votes())));
+        authority.ifPresent(present -> encoded.setAuthority(present.encode()));
         return encoded.build();
     }
 
@@ -157,12 +182,18 @@ public final class Configuration {
         for (SeatProto seat : encoded.getSeatsList()) {
             seats.put(seat.getSeat(), new SeatHolder(new ClientId(seat.getKey()), seat.getAddress(), seat.getVotes()));
         }
-        return new Configuration(encoded.getNumber(), seats.buildOrThrow());
+        return new Configuration(
+                encoded.getNumber(),
+                seats.buildOrThrow(),
+                encoded.hasAuthority() ? Optional.of(Authority.decode(encoded.getAuthority())) : Optional.empty());
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Configuration that && number == that.number && seats.equals(that.seats);
+        return other instanceof Configuration that
+                && number == that.number
+                && seats.equals(that.seats)
+                && authority.equals(that.authority);
     }
 
     @Override

@@ -32,7 +32,7 @@ public final class ConfigurationChain {
     public static final int PAGE_BYTES_MAX = 256 << 10;
 
     private static final int LINK_FRAMING_BYTES = 4;
-    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra configuration 1");
+    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra configuration 2");
 
     /**
      * A configuration and its endorsements.
@@ -85,10 +85,12 @@ public final class ConfigurationChain {
 
     /** The chain of a group that was never reconfigured. */
     public static ConfigurationChain of(Genesis genesis) {
-        return of(genesis.groupId(), genesis.replicas());
+        Configuration first =
+                Configuration.first(genesis.replicas(), genesis.authority().map(Authority::of));
+        return new ConfigurationChain(genesis.groupId(), List.of(ChainLink.unsigned(first)));
     }
 
-    /** As {@link #of(Genesis)}, from the group's id and its first keys. */
+    /** As {@link #of(Genesis)} for a group without an authority, from its id and its keys. */
     public static ConfigurationChain of(Digest group, List<ClientId> replicas) {
         return new ConfigurationChain(group, List.of(ChainLink.unsigned(Configuration.first(replicas))));
     }
@@ -121,6 +123,9 @@ public final class ConfigurationChain {
     /** What voters sign to endorse a configuration. It covers the decoded fields, so no encoding matters. */
     public Digest statement(Configuration next) {
         Digest.Hasher hasher = Digest.hasher().addSized(DOMAIN).add(group).add(next.number());
+        List<ClientId> authorityKeys = next.authority().map(Authority::keys).orElse(List.of());
+        hasher.add(next.authority().map(Authority::threshold).orElse(0)).add(authorityKeys.size());
+        authorityKeys.forEach(key -> hasher.add(key.key()));
         next.seats()
                 .forEach((seat, holder) -> hasher.add((long) seat)
                         .add(holder.key().key())

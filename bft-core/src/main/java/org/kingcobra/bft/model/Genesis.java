@@ -46,7 +46,7 @@ public final class Genesis {
         return hasher.digest();
     }
 
-    /** Who may reconfigure the group. */
+    /** The key that governs the group at first. Later configurations may name other keys. */
     public Optional<ClientId> authority() {
         return authority;
     }

@@ -320,8 +320,8 @@ class SocketAttacksIT {
         for (ByteString junk : List.of(
                 ByteString.EMPTY,
                 ByteString.copyFromUtf8("junk"),
-                AuthorityCommands.remove(0, true),
-                AuthorityCommands.withdraw(),
+                AuthorityCommands.remove(0, true).in(0),
+                AuthorityCommands.withdraw().in(0),
                 HostCommands.endorse(Digest.ZERO.bytes()),
                 HostCommands.clockReading(Long.MAX_VALUE))) {
             assertFalse(group.client.execute(HostCommands.TAG, junk).effective());

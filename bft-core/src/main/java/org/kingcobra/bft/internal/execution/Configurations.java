@@ -6,12 +6,15 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands.Seating;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
@@ -122,19 +125,43 @@ final class Configurations {
         return Seating.CODEC.encode(new Seating(current, vacant));
     }
 
-    /** On the authority's command, if nothing else is proposed and the change fits: propose it, and answer its number. */
-    Reply propose(ClientId sender, ReconfigureProto change) {
-        if (!genesis.authority().equals(Optional.of(sender))) {
-            return Reply.refused(HostStatus.NOT_THE_AUTHORITY);
-        } else if (change.getKind() == ReconfigureProto.Kind.WITHDRAW) {
-            return withdraw();
-        } else if (isProposed()) {
+    /** On the authority's command about a seat. */
+    Reply reconfigure(ReconfigureProto change) {
+        return change.getKind() == ReconfigureProto.Kind.WITHDRAW
+                ? withdraw()
+                : propose(now -> changed(now, change), change.getMayLowerF());
+    }
+
+    /** On the authority's command that names its successor. The old keys govern until the link is complete. */
+    Reply transfer(AuthorityProto next) {
+        return propose(now -> now.with(successor(next)), /* mayLowerF= */ false);
+    }
+
+    /** A replica's key signs the replica's own commands only, so it could approve nothing. */
+    private Authority successor(AuthorityProto encoded) {
+        Authority next = new Authority(
+                encoded.getKeysList().stream()
+                        .map(key -> new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
+                        .toList(),
+                encoded.getThreshold());
+        for (ClientId key : next.keys()) {
+            checkArgument(
+                    chain.lastWith(key).isEmpty(),
+                    "key %s is or was a replica's: generate a new one",
+                    key.abbreviated());
+        }
+        return next;
+    }
+
+    /** If nothing else is proposed and the change fits: propose it, and answer its number. */
+    private Reply propose(UnaryOperator<Configuration> change, boolean mayLowerF) {
+        if (isProposed()) {
             return Reply.refused(HostStatus.RECONFIGURATION_UNDER_WAY);
         }
         Configuration next;
         try {
-            next = changed(chain.newest(), change);
-            checkQuorum(chain.newest(), next, change.getMayLowerF());
+            next = change.apply(chain.newest());
+            checkQuorum(chain.newest(), next, mayLowerF);
         } catch (IllegalArgumentException e) { // Each message is our own, so it is equal at all replicas.
             return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, String.valueOf(e.getMessage()));
         }
@@ -177,7 +204,7 @@ final class Configurations {
     private ClientId unusedKey(ReconfigureProto change) {
         ClientId key = new ClientId(change.getKey());
         checkArgument(
-                chain.lastWith(key).isEmpty() && !genesis.authority().equals(Optional.of(key)),
+                chain.lastWith(key).isEmpty() && chain.newestFirst().noneMatch(each -> each.isAuthorityKey(key)),
                 "the group has used key %s before: generate a new one",
                 key.abbreviated());
         return key;

@@ -12,6 +12,8 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ClockReading;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.OrderedRead;
@@ -92,14 +94,11 @@ public final class HostCommands {
                 case READ ->
                     reader.apply(
                             decoded.getRead().getService(), decoded.getRead().getQuery());
-                case RECONFIGURE -> state.configurations.propose(command.client(), decoded.getReconfigure());
+                case AUTHORITY -> govern(command, decoded.getAuthority(), services);
                 case ENDORSE ->
                     endorsedThisBatch.add(command.client()) // Each costs a signature check.
                             ? state.configurations.endorse(command, decoded.getEndorse(), signatures)
                             : Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "expected one endorsement a batch");
-                case CLIENT_POLICY -> state.permitted.serve(command.client(), decoded.getClientPolicy(), services);
-                case PERMIT -> state.permitted.edit(command, decoded.getPermit(), /* permits= */ true);
-                case REVOKE -> state.permitted.edit(command, decoded.getRevoke(), /* permits= */ false);
                 case SEATING -> metered(state.configurations.seating(command.sequence()));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
@@ -107,6 +106,36 @@ public final class HostCommands {
         } catch (InvalidProtocolBufferException e) {
             return Reply.malformed("expected a HostCommand");
         }
+    }
+
+    private Reply govern(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
+        boolean isOfRegistrar =
+                (command.hasPermit() || command.hasRevoke()) && state.permitted.isRegistrar(ordered.client());
+        return isOfRegistrar
+                ? applyApproved(ordered, command, services)
+                : state.approvals.approve(ordered, command, () -> applyApproved(ordered, command, services));
+    }
+
+    /** The effect of each command of the authority. {@link Approvals} has checked the keys and the configuration. */
+    private Reply applyApproved(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
+        return switch (command.getCommandCase()) {
+            case RECONFIGURE -> state.configurations.reconfigure(command.getReconfigure());
+            case AUTHORITY -> transfer(ordered, command.getAuthority());
+            case CLIENT_POLICY -> state.permitted.serve(command.getClientPolicy(), services);
+            case PERMIT -> state.permitted.edit(ordered, command.getPermit(), /* permits= */ true);
+            case REVOKE -> state.permitted.edit(ordered, command.getRevoke(), /* permits= */ false);
+            case RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
+        };
+    }
+
+    /** A sender that gives up its own key goes on the list of clients, so that it can still learn of the outcome. */
+    private Reply transfer(Ordered ordered, AuthorityProto next) {
+        Reply reply = state.configurations.transfer(next);
+        ByteString sender = ordered.client().key();
+        if (reply.effective() && !next.getKeysList().contains(sender)) {
+            var unusedIfFull = state.permitted.edit(ordered, sender, /* permits= */ true);
+        }
+        return reply;
     }
 
     /** Any client may ask for configurations, so it pays a step for each byte. */

@@ -31,6 +31,7 @@ final class HostState {
     final ClientWindows clients;
     final Configurations configurations;
     final PermittedClients permitted;
+    final Approvals approvals;
 
     HostState(Genesis genesis, Journal journal, HostRules rules) {
         space = new StateSpace(NAME, journal);
@@ -42,7 +43,8 @@ final class HostState {
         // Nothing changes in a group without an authority, so its state leaves these collections out.
         StateSpace governed = genesis.authority().isPresent() ? space : new StateSpace(NAME, journal);
         configurations = new Configurations(genesis, governed, memberships, rules);
-        permitted = new PermittedClients(genesis, governed, configurations);
+        permitted = new PermittedClients(governed, configurations);
+        approvals = new Approvals(governed, configurations);
     }
 
     /** Before a batch: if a configuration begins with it, only its voters' clocks count from now on (rule 12). */

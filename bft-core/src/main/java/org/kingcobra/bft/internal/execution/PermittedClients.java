@@ -11,7 +11,6 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -26,7 +25,6 @@ final class PermittedClients {
 
     private static final long DEPOSIT_STEPS_MAX = 1 << 10;
 
-    private final Optional<ClientId> authority;
     private final Configurations configurations;
     private final Journal journal;
     private final ReplicatedCell<ClientPolicy> policy;
@@ -34,8 +32,7 @@ final class PermittedClients {
     /** With the sequence of each permit. */
     private final ReplicatedMap<ClientId, Long> listed;
 
-    PermittedClients(Genesis genesis, StateSpace space, Configurations configurations) {
-        this.authority = genesis.authority();
+    PermittedClients(StateSpace space, Configurations configurations) {
         this.configurations = configurations;
         this.journal = space.journal();
         this.policy = space.cell("client-policy", ClientPolicy.CODEC, ClientPolicy.OPEN);
@@ -46,13 +43,15 @@ final class PermittedClients {
     boolean permits(ClientId client, MountedServices services, ServiceFailure.Log failures) {
         return !policy.get().restricted()
                 || listed.contains(client)
-                || keepsList(client)
+                || isRegistrar(client)
+                || configurations.chain().newest().isAuthorityKey(client)
                 || configurations.chain().newest().seatOf(client) >= 0
                 || hasDeposit(client, services, failures);
     }
 
-    private boolean keepsList(ClientId client) {
-        return authority.equals(Optional.of(client)) || policy.get().registrar().equals(Optional.of(client));
+    /** The registrar edits the list without further approvals. */
+    boolean isRegistrar(ClientId client) {
+        return policy.get().registrar().equals(Optional.of(client));
     }
 
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
@@ -73,10 +72,7 @@ final class PermittedClients {
         }
     }
 
-    Reply serve(ClientId sender, ClientPolicyProto encoded, MountedServices services) {
-        if (!authority.equals(Optional.of(sender))) {
-            return Reply.refused(HostStatus.NOT_THE_AUTHORITY);
-        }
+    Reply serve(ClientPolicyProto encoded, MountedServices services) {
         int tag = encoded.getDepositService();
         if (tag != 0 && services.position(tag).isEmpty()) {
             return Reply.refused(HostStatus.UNKNOWN_SERVICE);
@@ -90,9 +86,7 @@ final class PermittedClients {
     }
 
     Reply edit(Ordered command, ByteString key, boolean permits) {
-        if (!keepsList(command.client())) {
-            return Reply.refused(HostStatus.NOT_THE_AUTHORITY);
-        } else if (key.size() != ClientId.BYTES) {
+        if (key.size() != ClientId.BYTES) {
             return Reply.malformed("expected a public key of 32 bytes, got " + key.size());
         }
         ClientId client =

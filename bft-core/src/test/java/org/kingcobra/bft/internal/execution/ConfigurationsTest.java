@@ -137,7 +137,7 @@ class ConfigurationsTest {
         refuses(AuthorityCommands.replace(1, KEYS.get(5).id(), ""), "a quorum is 3");
     }
 
-    private void refuses(ByteString command, String reason) {
+    private void refuses(AuthorityCommands.Command command, String reason) {
         Reply reply = group.order(AUTHORITY, command);
         expect(HostStatus.RECONFIGURATION_REFUSED, reply);
         assertTrue(reply.text().contains(reason), reply::text);
@@ -175,7 +175,7 @@ class ConfigurationsTest {
         List<ChainLink> links = new ArrayList<>();
         SortedMap<Integer, ByteString> signatures = link(ROOT.newest(), 0, 1, 2).signatures();
         for (int number = 1; number <= 1_000; number++) {
-            links.add(new ChainLink(new Configuration(number, ROOT.newest().seats()), signatures));
+            links.add(new ChainLink(new Configuration(number, ROOT.newest().seats(), Optional.empty()), signatures));
         }
         ConfigurationChain whole = ROOT.trusting(links);
         SignatureCheck any = (signer, digest, signature) -> true;

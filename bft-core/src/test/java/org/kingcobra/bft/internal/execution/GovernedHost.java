@@ -16,6 +16,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -76,6 +77,10 @@ final class GovernedHost {
         return order(envelope(sender, HostCommands.TAG, hostCommand));
     }
 
+    Reply order(Identity sender, AuthorityCommands.Command command) {
+        return order(sender, command.in(host.configurations().newest().number()));
+    }
+
     Reply order(ByteString envelope) {
         Execution execution = host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of(envelope.toByteArray())));
         return EnvelopeAnswer.parse(execution.leaves().get(0).leaf())
@@ -112,7 +117,7 @@ final class GovernedHost {
         idle(WINDOW);
     }
 
-    void change(ByteString command) {
+    void change(AuthorityCommands.Command command) {
         order(AUTHORITY, command).orThrow();
         endorseAll();
     }

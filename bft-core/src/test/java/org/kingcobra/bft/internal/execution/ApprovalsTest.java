@@ -1,0 +1,150 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.HostStatus.APPROVAL_RECORDED;
+import static org.kingcobra.bft.HostStatus.CONFIGURATION_CHANGED;
+import static org.kingcobra.bft.HostStatus.DONE;
+import static org.kingcobra.bft.HostStatus.NOT_THE_AUTHORITY;
+import static org.kingcobra.bft.HostStatus.RECONFIGURATION_REFUSED;
+import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedHost.GENESIS;
+import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.AuthorityCommands.Command;
+import org.kingcobra.bft.membership.ClientPolicy;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.MalformedStateException;
+
+class ApprovalsTest {
+    private static final Identity ANN = ServiceHarness.identity("ann");
+    private static final Identity BEN = ServiceHarness.identity("ben");
+    private static final Identity CAT = ServiceHarness.identity("cat");
+    private static final ClientId STRANGER = ServiceHarness.identity("stranger").id();
+    private static final Authority TWO_OF_THREE = new Authority(List.of(ANN.id(), BEN.id(), CAT.id()), 2);
+    private static final Command CLOSE = AuthorityCommands.serve(ClientPolicy.LISTED);
+    private static final Command OPEN = AuthorityCommands.serve(ClientPolicy.OPEN);
+
+    private final GovernedHost group = new GovernedHost();
+
+    @BeforeEach
+    void handOver() {
+        group.change(AuthorityCommands.transferTo(TWO_OF_THREE));
+    }
+
+    @Test
+    void aCommandTakesEffectWhenTwoDifferentKeysHaveSentIt() throws MalformedStateException {
+        expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
+        expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
+        expect(APPROVAL_RECORDED, group.order(BEN, AuthorityCommands.permit(STRANGER)));
+        assertTrue(group.host.permits(STRANGER));
+        group.transferState();
+        expect(DONE, group.order(CAT, CLOSE));
+        assertFalse(group.host.permits(STRANGER));
+        assertTrue(group.host.permits(BEN.id()));
+    }
+
+    @Test
+    void theFormerKeyIsAnOrdinaryClientThatCanBeRevoked() {
+        expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
+        expect(NOT_THE_AUTHORITY, group.order(AUTHORITY, CLOSE));
+        expect(DONE, group.order(BEN, CLOSE));
+        assertTrue(group.host.permits(AUTHORITY.id()));
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(AUTHORITY.id())));
+        expect(DONE, group.order(BEN, AuthorityCommands.revoke(AUTHORITY.id())));
+        assertFalse(group.host.permits(AUTHORITY.id()));
+    }
+
+    @Test
+    void anApprovalCountsOnce() {
+        for (Command command : List.of(OPEN, CLOSE, OPEN)) {
+            expect(APPROVAL_RECORDED, group.order(BEN, command));
+            expect(DONE, group.order(ANN, command));
+        }
+        expect(APPROVAL_RECORDED, group.order(CAT, CLOSE));
+    }
+
+    @Test
+    void aCommandAndItsApprovalsEndWithTheConfigurationThatTheyName() {
+        expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
+        ByteString withheld = group.envelope(BEN, HostCommands.TAG, CLOSE.in(1));
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.move(0, "a:1")));
+        assertEquals(Optional.empty(), group.host.toEndorse(KEYS.get(0).id()));
+        expect(DONE, group.order(CAT, AuthorityCommands.move(0, "a:1")));
+        group.endorseAll();
+
+        expect(CONFIGURATION_CHANGED, group.order(withheld));
+        expect(CONFIGURATION_CHANGED, group.order(BEN, CLOSE.in(3)));
+        expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
+        assertEquals(Optional.of(TWO_OF_THREE), group.host.configuration().authority());
+    }
+
+    @Test
+    void anApprovalEndsAfterADayOrWhenItIsRetracted() {
+        expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
+        KEYS.subList(0, 2).forEach(key -> group.order(key, HostCommands.clockReading(Approvals.LIFETIME_MICROS)));
+        expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
+        expect(DONE, group.order(BEN, AuthorityCommands.retract()));
+        expect(APPROVAL_RECORDED, group.order(CAT, CLOSE));
+    }
+
+    @Test
+    void theFirstKeyHolderLearnsOfACommandThatDoesNotFit() {
+        for (Command unfit : List.of(
+                AuthorityCommands.remove(0, false),
+                AuthorityCommands.add(4, AUTHORITY.id(), ""),
+                AuthorityCommands.add(4, CAT.id(), ""),
+                AuthorityCommands.transferTo(Authority.of(KEYS.get(0).id())))) {
+            expect(RECONFIGURATION_REFUSED, group.order(ANN, unfit));
+        }
+    }
+
+    @Test
+    void oneKeyFillsOnlyItsOwnShareOfApprovals() {
+        for (int i = 0; i <= Approvals.OPEN_PER_KEY_MAX; i++) {
+            ClientId client = new ClientId(Digest.of(new byte[i]).bytes());
+            expect(
+                    i < Approvals.OPEN_PER_KEY_MAX ? APPROVAL_RECORDED : RECONFIGURATION_REFUSED,
+                    group.order(ANN, AuthorityCommands.permit(client)));
+        }
+        expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
+        expect(DONE, group.order(ANN, CLOSE));
+    }
+
+    @Test
+    void theSignedChainProvesKeysAndThreshold() {
+        ConfigurationChain root = ConfigurationChain.of(GENESIS);
+        assertEquals(Optional.of(Authority.of(AUTHORITY.id())), root.newest().authority());
+        Configuration proven = root.extendedBy(group.host.configurations().linksAfter(0), Ed25519.fastest())
+                .newest();
+        assertEquals(Optional.of(TWO_OF_THREE), proven.authority());
+        for (Authority other : List.of(
+                new Authority(TWO_OF_THREE.keys(), 1), new Authority(List.of(ANN.id(), BEN.id(), STRANGER), 2))) {
+            assertNotEquals(root.statement(proven), root.statement(root.newest().with(other)));
+        }
+    }
+
+    @Test
+    void aRepeatedKeyNeverCountsTwice() {
+        assertFalse(TWO_OF_THREE.isMetBy(List.of(ANN.id(), ANN.id(), STRANGER)));
+        assertThrows(IllegalArgumentException.class, () -> new Authority(List.of(ANN.id(), ANN.id()), 2));
+        assertThrows(IllegalArgumentException.class, () -> new Authority(List.of(ANN.id()), 2));
+        assertThrows(IllegalArgumentException.class, () -> new Authority(List.of(ANN.id()), 0));
+    }
+}
