@@ -67,12 +67,25 @@
         <nullaway.version>0.14.3</nullaway.version>
         <palantir.version>2.103.0</palantir.version>
         <checkstyle.version>12.1.2</checkstyle.version>
+        <surefire.version>3.5.4</surefire.version>
         <jacoco.version>0.8.15</jacoco.version>
         <pitest.version>1.30.0</pitest.version>
         <pitest.junit5.version>1.2.3</pitest.junit5.version>
-        <!-- less inlining: the JIT compiler takes about half of the CPU time of a test run -->
-        <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC -XX:MaxInlineSize=20 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000</test.jvm.defaults>
+        <!-- the JIT compiler takes about half of a test run's CPU time: short runs do without its second stage, long ones inline less -->
+        <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.compiler>
+        <test.jvm.optimizing>-XX:MaxInlineSize=20 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000</test.jvm.optimizing>
+        <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC ${test.jvm.compiler}</test.jvm.defaults>
         <test.jvm.options/>
+
+        <!-- the first tier of tests; the profiles full and nightly select the others: CONTRIBUTING.md -->
+        <test.tags.excluded>full,nightly</test.tags.excluded>
+        <test.tags.integration>smoke</test.tags.integration>
+        <test.tries.percent>10</test.tries.percent>
+        <test.support>${maven.multiModuleProjectDirectory}/.mvn/test-support</test.support>
+        <checkstyle.skip>true</checkstyle.skip>
+        <!-- a compiler argument cannot be empty, so this one repeats a default -->
+        <errorprone.argument>-implicit:class</errorprone.argument>
+        <errorprone.enabled>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.*generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.enabled>
     </properties>
 
     <dependencyManagement>
@@ -346,6 +359,14 @@
     </dependencies>
 
     <build>
+        <testResources>
+            <testResource>
+                <directory>src/test/resources</directory>
+            </testResource>
+            <testResource>
+                <directory>${test.support}/resources</directory>
+            </testResource>
+        </testResources>
         <pluginManagement>
             <plugins>
                 <plugin>
@@ -478,7 +499,7 @@
                         <arg>-Werror</arg>
                         <arg>-XDcompilePolicy=simple</arg>
                         <arg>--should-stop=ifError=FLOW</arg>
-                        <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                        <arg>${errorprone.argument}</arg>
                     </compilerArgs>
                     <annotationProcessorPaths>
                         <path>
@@ -503,12 +524,21 @@
                             </compileSourceRoots>
                         </configuration>
                     </execution>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots>
+                                <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
+                                <compileSourceRoot>${test.support}/java</compileSourceRoot>
+                            </compileSourceRoots>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.4</version>
+                <version>${surefire.version}</version>
                 <configuration>
                     <argLine>${test.jvm.defaults} ${test.jvm.options}</argLine>
                     <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -516,9 +546,36 @@
                     <includes>
                         <include>**/*Test.java</include>
                         <include>**/*Properties.java</include>
+                    </includes>
+                    <excludedGroups>${test.tags.excluded}</excludedGroups>
+                    <systemPropertyVariables>
+                        <kingcobra.tries.percent>${test.tries.percent}</kingcobra.tries.percent>
+                    </systemPropertyVariables>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-failsafe-plugin</artifactId>
+                <version>${surefire.version}</version>
+                <configuration>
+                    <argLine>${test.jvm.defaults} ${test.jvm.options}</argLine>
+                    <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                    <trimStackTrace>false</trimStackTrace>
+                    <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+                    <includes>
                         <include>**/*IT.java</include>
                     </includes>
+                    <groups>${test.tags.integration}</groups>
+                    <excludedGroups>${test.tags.excluded}</excludedGroups>
                 </configuration>
+                <executions>
+                    <execution>
+                        <goals>
+                            <goal>integration-test</goal>
+                            <goal>verify</goal>
+                        </goals>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -578,6 +635,11 @@
                         </palantirJavaFormat>
                         <removeUnusedImports/>
                     </java>
+                    <upToDateChecking>
+                        <!-- shared by the tiers, so that the second does not format again what the first has checked -->
+                        <enabled>true</enabled>
+                        <indexFile>${project.basedir}/target/spotless-index</indexFile>
+                    </upToDateChecking>
                 </configuration>
                 <executions>
                     <execution>
@@ -593,11 +655,42 @@
 
     <profiles>
         <profile>
-            <!-- compiles and tests without the formatter, Checkstyle and Error Prone: for the launcher and for quick rounds -->
+            <!-- the second tier: also static analysis, every *IT, the tag full, and all seeds and tries -->
+            <id>full</id>
+            <properties>
+                <test.tags.excluded>nightly</test.tags.excluded>
+                <test.tags.integration/>
+                <test.tries.percent>100</test.tries.percent>
+                <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
+                <checkstyle.skip>false</checkstyle.skip>
+                <errorprone.argument>${errorprone.enabled}</errorprone.argument>
+            </properties>
+            <build>
+                <!-- else it would take the classes of a plain build for checked -->
+                <directory>${project.basedir}/target/full</directory>
+            </build>
+        </profile>
+        <profile>
+            <!-- the third tier: also the tag nightly -->
+            <id>nightly</id>
+            <properties>
+                <test.tags.excluded/>
+                <test.tags.integration/>
+                <test.tries.percent>100</test.tries.percent>
+                <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
+                <checkstyle.skip>false</checkstyle.skip>
+                <errorprone.argument>${errorprone.enabled}</errorprone.argument>
+            </properties>
+            <build>
+                <!-- else it would take the classes of a plain build for checked -->
+                <directory>${project.basedir}/target/full</directory>
+            </build>
+        </profile>
+        <profile>
+            <!-- compiles without the formatter and without warnings: for the launcher -->
             <id>quick</id>
             <properties>
                 <spotless.check.skip>true</spotless.check.skip>
-                <checkstyle.skip>true</checkstyle.skip>
             </properties>
             <build>
                 <!-- else a later build would take the classes for checked -->
@@ -621,6 +714,12 @@
         <profile>
             <!-- which branches of the ordering protocol the tests take: docs/testing.md -->
             <id>coverage</id>
+            <properties>
+                <test.tags.excluded>nightly</test.tags.excluded>
+                <test.tags.integration/>
+                <test.tries.percent>100</test.tries.percent>
+                <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -645,6 +744,13 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-surefire-plugin</artifactId>
+                        <configuration>
+                            <argLine>${test.jvm.defaults} @{coverage.agent} ${test.jvm.options}</argLine>
+                        </configuration>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-failsafe-plugin</artifactId>
                         <configuration>
                             <argLine>${test.jvm.defaults} @{coverage.agent} ${test.jvm.options}</argLine>
                         </configuration>

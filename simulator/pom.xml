@@ -100,6 +100,7 @@
                 <mutation.package>org.kingcobra.bft.internal.order</mutation.package>
                 <mutation.tests>org.kingcobra.bft.internal.order.*,org.kingcobra.bft.internal.transfer.*,org.kingcobra.bft.internal.replica.*,org.kingcobra.sim.scenario.*</mutation.tests>
                 <mutation.threads>2</mutation.threads>
+                <test.tags.excluded>nightly</test.tags.excluded>
             </properties>
             <build>
                 <plugins>

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -21,6 +22,7 @@ import java.util.UUID;
 @AnalyzeClasses(
         packages = {"org.kingcobra.request", "org.kingcobra.arbiter"},
         importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("full")
 class ArchitectureTest {
     private static final String[] OURS = {
         "org.kingcobra.request",

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.arbiter.WatchedMarket.AUTHORITY;
 import static org.kingcobra.arbiter.WatchedMarket.CUSTOMER;
-import static org.kingcobra.arbiter.WatchedMarket.NIGHTLY;
 
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.surveillance.FlagCusum;
 import org.kingcobra.arbiter.surveillance.MarketAuditor;
@@ -36,6 +36,16 @@ class SurveillanceIT {
 
     @Test
     void corruptSellersAreConvictedOnStatisticsAndNobodyElse() {
+        convictCorruptSellers(new FlagCusum(6));
+    }
+
+    @Test
+    @Tag("nightly")
+    void corruptSellersAreConvictedAtTheUsualFalseAlarmRate() {
+        convictCorruptSellers(FlagCusum.USUAL);
+    }
+
+    private void convictCorruptSellers(FlagCusum test) {
         AtomicLong clock = new AtomicLong(1_000_000);
         List<Identity> replicas =
                 IntStream.range(30, 34).mapToObj(WatchedMarket::identity).toList();
@@ -48,7 +58,6 @@ class SurveillanceIT {
             });
             ArbiterClient court = new ArbiterClient(market.client(AUTHORITY));
             ARBITERS.forEach(arbiter -> court.enrol(market.id(arbiter)).join().orThrow());
-            FlagCusum test = NIGHTLY ? FlagCusum.USUAL : new FlagCusum(6);
             List<ClientId> corrupt = trade(market, test, new Random(1));
 
             Map<ClientId, List<String>> convicted = new TreeMap<>();

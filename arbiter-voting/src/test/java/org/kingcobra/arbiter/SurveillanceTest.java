@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.arbiter.WatchedMarket.AUTHORITY;
 import static org.kingcobra.arbiter.WatchedMarket.CUSTOMER;
-import static org.kingcobra.arbiter.WatchedMarket.NIGHTLY;
 import static org.kingcobra.arbiter.WatchedMarket.TYPE;
 
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.surveillance.FlagCusum;
 import org.kingcobra.arbiter.surveillance.Indicator;
@@ -214,8 +214,17 @@ class SurveillanceTest {
 
     @Test
     void anHonestBaselineHasFlagsButNoAlarm() {
+        tradeHonestly(4);
+    }
+
+    @Test
+    @Tag("nightly")
+    void aLongHonestBaselineHasNoAlarm() {
+        tradeHonestly(100);
+    }
+
+    private void tradeHonestly(int rounds) {
         Random random = new Random(1);
-        int rounds = NIGHTLY ? 100 : 4;
         List<Signal> flags = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             IntStream.range(0, 6).forEach(seller -> market.tradeHonestly(seller, random));
@@ -255,7 +264,16 @@ class SurveillanceTest {
 
     @Test
     void anAuditFitsItsBudgetWhenEveryMemberRaisesAnAlarm() {
-        int members = NIGHTLY ? Sector.MEMBERS_MAX : 4;
+        auditAlarmedMembers(4);
+    }
+
+    @Test
+    @Tag("nightly")
+    void anAuditOfTheLargestSectorFitsItsBudget() {
+        auditAlarmedMembers(Sector.MEMBERS_MAX);
+    }
+
+    private void auditAlarmedMembers(int members) {
         IntStream.range(70, 74)
                 .forEach(arbiter -> new ArbiterClient(market.client(AUTHORITY))
                         .enrol(market.id(arbiter))

@@ -45,7 +45,6 @@ final class WatchedMarket {
     static final int AUTHORITY = 100;
     static final int CUSTOMER = 101;
     static final long HUGE_VALUE = (1L << 47) - 1;
-    static final boolean NIGHTLY = Boolean.getBoolean("kingcobra.nightly");
 
     final MarketAuditor auditor;
     private final Function<Identity, Client> connect;

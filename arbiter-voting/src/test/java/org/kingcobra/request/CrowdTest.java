@@ -18,6 +18,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.request.RequestService.RequestExpired;
 
 /** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */
+@Tag("full")
 class CrowdTest {
     private final MarketBench bench = MarketBench.withSally();
 

@@ -7,6 +7,7 @@ import static org.kingcobra.request.MarketBench.BORIS;
 import static org.kingcobra.request.MarketBench.done;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
 
@@ -49,6 +50,7 @@ class SuggestionTest {
     }
 
     @Test
+    @Tag("full")
     void aDecisionIsForGoodAlsoWhenItIsForgotten() {
         for (int i = 1; i <= MarketLimits.DECIDED_SUGGESTIONS + 1; i++) {
             done(bella.suggest("number " + i));
@@ -60,6 +62,7 @@ class SuggestionTest {
     }
 
     @Test
+    @Tag("full")
     void theInboxIsBoundedForOneAndForAll() {
         for (int i = 0; i < MarketLimits.OPEN_SUGGESTIONS; i++) {
             var author = ServiceHarness.identity("author " + i / MarketLimits.OPEN_SUGGESTIONS_PER_CLIENT);

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.request.TopicClient.MessagePage;
@@ -116,6 +117,7 @@ class TopicTest {
     }
 
     @Test
+    @Tag("full")
     void topicsOfKeysThatCostNothingLockOutNobodyWithAStake() {
         bench.crowd(MarketLimits.TOPICS, (somebody, i) -> done(somebody.topics().create("t" + i)));
         bench.refused(MarketStatus.MARKET_FULL, () -> bella.create("news"));

@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 
 /** Who may know the bare artifact, and that measuring knows nothing of what is measured. */
 @AnalyzeClasses(packages = "org.kingcobra", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("full")
 class ArchitectureTest {
     private static final String BENCH = "org.kingcobra.bench";
 

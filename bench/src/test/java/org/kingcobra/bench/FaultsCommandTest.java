@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bench.kill.ProcessFault;
@@ -44,7 +44,7 @@ class FaultsCommandTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void fourProcessesComeBackAndLoseNothing(Kind kind) {
         assertEquals(
                 ExitCode.OK,

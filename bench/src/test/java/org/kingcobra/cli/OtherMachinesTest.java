@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** That a run is a function of its scenario, and of nothing that is another in each Java machine: addresses, seeds, timing. */
+@Tag("full")
 class OtherMachinesTest {
     private static final int MINUTES_MAX = 2;
 

@@ -32,6 +32,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.cli.CommandProvider;
@@ -42,6 +43,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** The files in docs/deploy, as far as they can be checked without a cluster. */
+@Tag("full")
 class DeploymentTest {
     private static final Path FOLDER = Path.of("../docs/deploy");
 

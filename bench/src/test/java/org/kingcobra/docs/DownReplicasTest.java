@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.kingcobra.sim.Observer;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
@@ -23,6 +23,7 @@ import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.workload.Workloads;
 
 /** {@code docs/testing.md} says how many replicas may be down, and so many may be. */
+@Tag("full")
 class DownReplicasTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\d+) \\| \\d+ \\| (\\d+) \\| (\\d+) \\|");
     private static final String SETTINGS = ":1:counter:4.8.16.1048576.1024.200000.100000.1000000:1.100.1.400000:";
@@ -90,7 +91,7 @@ class DownReplicasTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void soManyReplicasOfALargerGroupMayBeDown() throws IOException {
         compare(7, 10);
     }

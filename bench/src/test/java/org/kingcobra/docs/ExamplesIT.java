@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each program in {@code docs/examples} is short, uses the public API alone, and prints what its comments say. */
+@Tag("smoke")
 class ExamplesIT {
     private static final Pattern PRINTS = Pattern.compile("// prints: (.*)");
 

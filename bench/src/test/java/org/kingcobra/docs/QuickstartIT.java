@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
@@ -17,6 +18,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 
+@Tag("smoke")
 class QuickstartIT {
     // quickstart
     static final class Guestbook implements StateMachine {

@@ -10,11 +10,13 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.KingCobra;
 
 /** Types what the README tells a user to type. */
+@Tag("smoke")
 class ReadmeCommandsIT {
     private static final String PROMPT = "    ./kingcobra ";
     private static final Path ROOT =

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 
@@ -108,7 +108,7 @@ class SeveralMachinesIT {
 
     /** Letter for letter, so it needs the ports 7400 to 7403. */
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void aShellRunsThemAsWritten(@TempDir Path folder) throws IOException, InterruptedException {
         Path launcher = Files.writeString(
                 folder.resolve("kingcobra"),

@@ -12,6 +12,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
@@ -32,6 +33,7 @@ import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
 class SimulationTest {
+    @Tag("full")
     // simulation
     @SimTest(schedules = 300) // 300 groups of four in virtual time: crashes, partitions, bad disks, Byzantine replicas
     void everybodyReadsTheSameGuestbook(Sim sim) {

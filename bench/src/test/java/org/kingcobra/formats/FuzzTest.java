@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class FuzzTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theCorpusBreaksNoDecoderAndHoldsValidInput(FuzzTarget target) throws IOException {
         assertNotEquals(0, corpus(target).stream().filter(target::decode).count());
     }

@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.Verdict;
@@ -26,6 +27,7 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
+@Tag("full")
 class CourtWorkloadTest {
     private static final int SEEDS = 12;
 

@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,13 +32,12 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Workloads;
 
 class DrawnSchedulesTest {
-    private static final int SCHEDULES = Boolean.getBoolean("kingcobra.nightly") ? 700 : 300;
     private static final Set<Mark> BY_AUTHORITY =
             EnumSet.of(Mark.GREW_AND_SHRANK, Mark.CONVICTED_REPLICA_REPLACED, Mark.REPLACEMENT_WITHDRAWN);
     private static final int RARE_WITHIN = 5_000;
-    private static final int COLLUSIONS = Boolean.getBoolean("kingcobra.nightly") ? 20 : 10;
 
     @Test
+    @Tag("full")
     void equalScenariosGiveEqualReportsAndOthersDoNot() {
         for (long seed = 0; seed < 20; seed++) {
             Scenario scenario = Simulation.generate(seed, 4);
@@ -53,6 +53,7 @@ class DrawnSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5, 6, 7, 10})
+    @Tag("full")
     void aGroupOfAnySizeSurvivesWhatTheGeneratorDraws(int replicas) {
         for (long seed = 0; seed < 15; seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, replicas));
@@ -60,16 +61,36 @@ class DrawnSchedulesTest {
         }
     }
 
+    /** Other seeds than those of the second tier. */
+    @Test
+    void twoHundredDrawnSchedulesViolateNothing() {
+        for (long seed = 1_000; seed < 1_200; seed++) {
+            Scenario scenario = Simulation.generate(seed, 4);
+            assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
+        }
+    }
+
     // what the default generator promises at n = 4 with 100 operations
     @Test
+    @Tag("full")
     void theGeneratorReachesWhatItHasTo() {
+        reachEverything(300);
+    }
+
+    @Test
+    @Tag("nightly")
+    void theGeneratorReachesItAlsoInSevenHundredSchedules() {
+        reachEverything(700);
+    }
+
+    private void reachEverything(int schedules) {
         Marks reached = new Marks();
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
         Set<Behaviour> behaviours = EnumSet.noneOf(Behaviour.class);
         List<Integer> faults = new ArrayList<>();
         int byzantine = 0;
         int pipelined = 0;
-        for (long seed = 0; seed < SCHEDULES; seed++) {
+        for (long seed = 0; seed < schedules; seed++) {
             Scenario scenario = Simulation.generate(seed, 4);
             SimReport report = Simulation.run(scenario);
             assertEquals(List.of(), report.violations(), scenario::toString);
@@ -83,27 +104,27 @@ class DrawnSchedulesTest {
         }
         assertEquals(EnumSet.allOf(FaultKind.class), kinds);
         assertEquals(EnumSet.allOf(Behaviour.class), behaviours);
-        Marks reconfigured = reconfigure();
+        Marks reconfigured = reconfigure(schedules);
         for (Mark mark : Mark.values()) {
             boolean needsAuthority = BY_AUTHORITY.contains(mark);
             assertTrue((needsAuthority ? reconfigured : reached).count(mark) > 0, () -> "never reached: " + mark);
         }
         Collections.sort(faults);
-        assertTrue(faults.get(SCHEDULES / 2) >= 10, "median faults " + faults.get(SCHEDULES / 2));
-        assertTrue(byzantine >= SCHEDULES * 3 / 10, "with f Byzantine seats: " + byzantine);
-        assertTrue(pipelined >= SCHEDULES / 2, "with W > 1: " + pipelined);
-        assertAtLeast(reached, Mark.LEADER_CHANGED, 30);
-        assertAtLeast(reached, Mark.STATE_TRANSFERRED, 10);
-        assertAtLeast(reached, Mark.RESTARTED_FROM_DISK, 10);
-        assertAtLeast(reached, Mark.CRASHED_IN_LEADER_CHANGE, 2);
-        assertAtLeast(reached, Mark.CRASHED_NEAR_CHECKPOINT, 2);
+        assertTrue(faults.get(schedules / 2) >= 10, "median faults " + faults.get(schedules / 2));
+        assertTrue(byzantine >= schedules * 3 / 10, "with f Byzantine seats: " + byzantine);
+        assertTrue(pipelined >= schedules / 2, "with W > 1: " + pipelined);
+        assertAtLeast(reached, schedules, Mark.LEADER_CHANGED, 30);
+        assertAtLeast(reached, schedules, Mark.STATE_TRANSFERRED, 10);
+        assertAtLeast(reached, schedules, Mark.RESTARTED_FROM_DISK, 10);
+        assertAtLeast(reached, schedules, Mark.CRASHED_IN_LEADER_CHANGE, 2);
+        assertAtLeast(reached, schedules, Mark.CRASHED_NEAR_CHECKPOINT, 2);
     }
 
     /** Groups grow from four to eight and shrink again. At least eight run, and more until every mark is reached. */
-    private static Marks reconfigure() {
+    private static Marks reconfigure(int schedules) {
         Marks reached = new Marks();
         for (long seed = 0;
-                seed < 8 || (seed < SCHEDULES && BY_AUTHORITY.stream().anyMatch(mark -> reached.count(mark) == 0));
+                seed < 8 || (seed < schedules && BY_AUTHORITY.stream().anyMatch(mark -> reached.count(mark) == 0));
                 seed++) {
             String replay =
                     Simulation.reconfiguring(Simulation.generate(seed, 8), 4).toString();
@@ -116,6 +137,7 @@ class DrawnSchedulesTest {
 
     /** Some are rare: only schedules are run whose plan names one that has not taken effect yet. */
     @Test
+    @Tag("full")
     void theGeneratorReachesEveryFormOfAFault() {
         Set<Object> missing = new HashSet<>(EnumSet.allOf(Occasion.class));
         missing.addAll(EnumSet.allOf(DiskOutcome.class));
@@ -152,8 +174,8 @@ class DrawnSchedulesTest {
                 .anyMatch(kind -> kind == FaultKind.BYZANTINE || kind == FaultKind.TWINS);
     }
 
-    private static void assertAtLeast(Marks reached, Mark mark, int percent) {
-        assertTrue(reached.count(mark) >= SCHEDULES * percent / 100, mark + ": " + reached.count(mark));
+    private static void assertAtLeast(Marks reached, int schedules, Mark mark, int percent) {
+        assertTrue(reached.count(mark) >= schedules * percent / 100, mark + ": " + reached.count(mark));
     }
 
     @Test
@@ -171,10 +193,22 @@ class DrawnSchedulesTest {
     /** The test of the test: one faulty replica too many, and what the others never do with one less is seen within a few schedules. */
     @ParameterizedTest
     @ValueSource(ints = {4, 7})
+    @Tag("full")
     void colludersDivideTheOthersOnlyWhereTheyAreMoreThanF(int replicas) {
+        collude(replicas, 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 7})
+    @Tag("nightly")
+    void colludersDoTheSameInTwentySchedules(int replicas) {
+        collude(replicas, 20);
+    }
+
+    private void collude(int replicas, int collusions) {
         int f = new GroupSize(replicas).f();
         int divided = 0;
-        for (long seed = 0; seed < COLLUSIONS; seed++) {
+        for (long seed = 0; seed < collusions; seed++) {
             SimReport within = Simulation.run(collusion(replicas, f).withSeed(seed));
             assertEquals(List.of(), within.violations(), () -> within.scenario().toString());
             assertTrue(within.marks().count(Mark.LEADER_CHANGED) > 0, "leaders who tell two batches are left");
@@ -186,7 +220,7 @@ class DrawnSchedulesTest {
         Scenario divides = collusion(replicas, f + 1);
         assertEquals(
                 Simulation.run(divides).violations(), Simulation.run(divides).violations(), "the same words each time");
-        assertTrue(divided >= COLLUSIONS / 2, "agreement broken in " + divided + " of " + COLLUSIONS);
+        assertTrue(divided >= collusions / 2, "agreement broken in " + divided + " of " + collusions);
     }
 
     /** The first leaders collude; links are calm. */

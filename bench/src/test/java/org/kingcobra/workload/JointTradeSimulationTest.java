@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
@@ -71,11 +71,13 @@ class JointTradeSimulationTest {
     private static final Set<String> SEEN = new ConcurrentSkipListSet<>();
 
     @SimTest(schedules = 8)
+    @Tag("full")
     void eachTradeHappensWhollyAndAtMostOnce(Sim sim) {
         trade(sim).mustReach(Mark.LEADER_CHANGED);
     }
 
     @SimTest(schedules = 2)
+    @Tag("full")
     void aReplicaRestartsFromATornDisk(Sim sim) {
         String faults = "crash,1,150000+restart,1,200000,TORN";
         trade(sim)
@@ -87,7 +89,7 @@ class JointTradeSimulationTest {
     }
 
     @SimTest(schedules = 60, seed = 2)
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void theSameInManySchedules(Sim sim) {
         trade(sim).mustReach(Mark.LEADER_CHANGED, Mark.RESTARTED_FROM_DISK);
     }

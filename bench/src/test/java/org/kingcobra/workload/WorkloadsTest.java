@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +39,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @MethodSource("names")
+    @Tag("full")
     void whereNothingGoesWrongNothingIsViolated(String workload) {
         for (int clients = 0; clients <= 6; clients++) {
             SimReport report = Simulation.run(scenario(workload, clients, clients, FaultPlan.EMPTY));
@@ -48,6 +50,7 @@ class WorkloadsTest {
 
     @ParameterizedTest
     @EnumSource(ClientFaultKind.class)
+    @Tag("full")
     void aDishonestClientHarmsNobodyElse(ClientFaultKind what) {
         for (String workload : names()) {
             for (int client = 0; client < 2; client++) {

@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -32,6 +33,7 @@ import org.kingcobra.bft.model.FolderLock;
 @AnalyzeClasses(
         packages = {"org.kingcobra", "bftsmart"},
         importOptions = {ImportOption.DoNotIncludeTests.class, ImportOption.DoNotIncludeJars.class})
+@ArchTag("full")
 class ArchitectureTest {
     private static final String ROOT = "org.kingcobra.bft";
     private static final String CRYPTO = ROOT + ".crypto";

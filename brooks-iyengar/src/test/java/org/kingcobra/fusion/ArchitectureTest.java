@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
@@ -18,6 +19,7 @@ import java.util.List;
 
 /** The rows of the package table that this module is held to. */
 @AnalyzeClasses(packages = "org.kingcobra.fusion", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("full")
 class ArchitectureTest {
     private static final List<String> FLOATING = List.of("double", "float", "java.lang.Double", "java.lang.Float");
 

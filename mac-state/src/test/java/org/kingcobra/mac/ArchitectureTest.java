@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 
 @AnalyzeClasses(packages = "org.kingcobra.mac", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("full")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule readsNoClock = noClasses()

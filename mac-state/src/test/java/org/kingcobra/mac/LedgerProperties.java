@@ -39,6 +39,9 @@ class LedgerProperties {
 
     @AfterContainer
     static void everyAnswerToATransferWasGiven() {
+        if (Integer.getInteger("kingcobra.tries.percent", 100) < 100) {
+            return; // The rare answers need all tries, which the second tier runs.
+        }
         Set<LedgerStatus> expected = EnumSet.range(LedgerStatus.DONE, LedgerStatus.COIN_NAMED_TWICE);
         expected.add(LedgerStatus.COIN_MOVED_TOO_OFTEN);
         expected.remove(LedgerStatus.RECEIVER_UNKNOWN); // the model names receivers by their keys

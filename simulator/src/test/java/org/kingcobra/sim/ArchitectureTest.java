@@ -6,11 +6,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** The simulator's rows of the package table: it is pure, and rests on bft-core alone. */
 @AnalyzeClasses(packages = "org.kingcobra.sim", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("full")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_CLOCKS_THREADS_CHANCE_OR_FILES_OUTSIDE_TESTS_AND_REAL_GROUPS = noClasses()

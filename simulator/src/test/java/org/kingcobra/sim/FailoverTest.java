@@ -20,7 +20,6 @@ import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/failover.md). */
 class FailoverTest {
-    private static final int SEEDS = Boolean.getBoolean("kingcobra.nightly") ? 30 : 2;
     private static final OrderSettings CLASSIC = new OrderSettings(
                     8, 16, 64, 1 << 20, 1 << 16, 1_000_000, 100_000, 1_000_000)
             .with(OrderSettings.Shortcuts.USUAL);
@@ -83,19 +82,24 @@ class FailoverTest {
         }
     }
 
+    int seeds() {
+        return 2;
+    }
+
     /** The longest time without an answer, over all seeds. */
-    private static long pauseMillis(String name, int replicas, OrderSettings settings, Consumer<Run> fault) {
-        long[] pauses = new long[SEEDS];
-        for (int seed = 0; seed < SEEDS; seed++) {
+    private long pauseMillis(String name, int replicas, OrderSettings settings, Consumer<Run> fault) {
+        int seeds = seeds();
+        long[] pauses = new long[seeds];
+        for (int seed = 0; seed < seeds; seed++) {
             Run run = new Run(seed, replicas, settings, 40);
             run.group.after(FAULT_MICROS + 137L * seed, () -> fault.accept(run));
             run.finish();
-            assertTrue(run.answeredMicros > FAULT_MICROS + 137L * SEEDS, "the fault came after the last answer");
+            assertTrue(run.answeredMicros > FAULT_MICROS + 137L * seeds, "the fault came after the last answer");
             pauses[seed] = run.pauseMicros / 1_000;
         }
         Arrays.sort(pauses);
-        System.out.println(name + ": median " + pauses[SEEDS / 2] + " ms, longest " + pauses[SEEDS - 1] + " ms");
-        return pauses[SEEDS - 1];
+        System.out.println(name + ": median " + pauses[seeds / 2] + " ms, longest " + pauses[seeds - 1] + " ms");
+        return pauses[seeds - 1];
     }
 
     @Test

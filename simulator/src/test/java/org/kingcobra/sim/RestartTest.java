@@ -23,7 +23,7 @@ import org.kingcobra.sim.workload.Workloads;
 
 /** Replicas that crash in the middle of what they say and start with whatever their disks then hold. */
 class RestartTest {
-    private static final int SEEDS = 12;
+    private static final int SEEDS = Stage.seeds(12);
     private static final int REPLICAS = 4;
     private static final long HEAL_MICROS = 3_000_000;
     private static final LinkPolicy LINKS = new LinkPolicy(100, 1_000, 10_000, 10_000, 0);

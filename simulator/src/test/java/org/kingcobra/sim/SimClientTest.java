@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -78,6 +79,7 @@ class SimClientTest {
 
     @ParameterizedTest
     @EnumSource(ClientFaultKind.class)
+    @Tag("full")
     void whateverADishonestClientDoesTheOthersGetTheirAnswers(ClientFaultKind how) {
         SimClient dishonest = group.clients().get(0);
         dishonest.turnDishonest();

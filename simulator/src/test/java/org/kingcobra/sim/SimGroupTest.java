@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,6 +54,7 @@ class SimGroupTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 5, 7})
+    @Tag("full")
     void lossDuplicationReorderingAndCorruptionDelayButDoNotStop(int replicas) {
         long corrupted = 0;
         for (int seed = 0; seed < 20; seed++) {
@@ -69,7 +71,7 @@ class SimGroupTest {
     @ParameterizedTest
     @ValueSource(ints = {4, 7})
     void aCrashedLeaderIsReplacedWheneverItCrashes(int replicas) {
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < Stage.seeds(40); seed++) {
             SimGroup group = group(seed, replicas);
             group.network().setPolicy(ROUGH);
             long crashAtMicros = 2_500L * seed;
@@ -81,7 +83,7 @@ class SimGroupTest {
 
     @Test
     void aReplicaThatWasCutOffForLongCatchesUp() {
-        for (int seed = 0; seed < 20; seed++) {
+        for (int seed = 0; seed < Stage.seeds(20); seed++) {
             SimGroup group = group(seed, 4);
             group.network().setReachability((from, to) -> from != 3 && to != 3);
             assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
@@ -133,7 +135,7 @@ class SimGroupTest {
     @ParameterizedTest
     @EnumSource(Durability.class)
     void aDiskWithRoomForWhatALogNeedsIsEnoughForEver(Durability durability) {
-        for (int seed = 0; seed < 5; seed++) {
+        for (int seed = 0; seed < Stage.seeds(5); seed++) {
             Workload workload = Workloads.named("counter").sized(new Size(4, 60, 1));
             SimGroup.Shape shape = new SimGroup.Shape(
                     4, workload, ClientPace.of(0, SETTINGS), SETTINGS, Deployment.PLAIN.with(durability));

@@ -396,4 +396,9 @@ public final class Stage {
     public String toString() {
         return group.toString();
     }
+
+    /** The share of a scenario's seeds that this build runs: a tenth in the first tier, and at least one. */
+    public static int seeds(int all) {
+        return Math.max(1, all * Integer.getInteger("kingcobra.tries.percent", 100) / 100);
+    }
 }

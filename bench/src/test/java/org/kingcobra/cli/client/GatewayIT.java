@@ -33,6 +33,7 @@ import javax.tools.ToolProvider;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,7 +169,16 @@ class GatewayIT {
 
     @Test
     void theExamplesPublishAndListen(@TempDir Path classes) throws Exception {
-        String count = Boolean.getBoolean("kingcobra.nightly") ? "10000" : "20";
+        publishAndListen(classes, "20");
+    }
+
+    @Test
+    @Tag("nightly")
+    void theExamplesCarryTenThousandRequests(@TempDir Path classes) throws Exception {
+        publishAndListen(classes, "10000");
+    }
+
+    private void publishAndListen(Path classes, String count) throws Exception {
         runExample(classes, "Publisher", brokerUrl(), count, "mint 1 bob");
         try (TextGroup group = new TextGroup()) {
             BrokerBridge bridge = new BrokerBridge(group.as("mint"), broker(), "kingcobraq", 32, System.err::println);

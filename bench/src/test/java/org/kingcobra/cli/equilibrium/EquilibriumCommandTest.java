@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,7 +159,17 @@ class EquilibriumCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"uniform", "ties", "close", "scaled"})
     void randomSparseMarketsAreCertified(String numbers) {
-        String size = Boolean.getBoolean("kingcobra.nightly") ? "1000" : "60";
+        certifyRandomMarket(numbers, "60");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"uniform", "ties", "close", "scaled"})
+    @Tag("nightly")
+    void largeSparseMarketsAreCertified(String numbers) {
+        certifyRandomMarket(numbers, "1000");
+    }
+
+    private void certifyRandomMarket(String numbers, String size) {
         String summary = CommandRun.of("equilibrium", "--random", size, "--numbers", numbers)
                 .lines()
                 .get(0);

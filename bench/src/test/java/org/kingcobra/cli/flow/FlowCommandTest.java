@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 
@@ -146,7 +146,7 @@ class FlowCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void theSampleGivesTheReportInTheDocumentation() throws IOException {
         Path page = folder.resolve("report.html");
         assertHas(

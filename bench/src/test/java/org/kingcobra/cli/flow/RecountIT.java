@@ -54,26 +54,31 @@ import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
  */
 class RecountIT {
     private static final String SPARK = System.getProperty("kingcobra.spark", "");
-    private static final boolean IS_FULL = !SPARK.isEmpty() || Boolean.getBoolean("kingcobra.nightly");
-    private static final int COINS = IS_FULL ? 20_000 : 800;
-    private static final int ROUNDS = IS_FULL ? 50 : 4;
-    private static final int INDUSTRY = IS_FULL ? 5 : 2;
-    private static final int HUB = 4 * INDUSTRY;
-    private static final int MINT = HUB + 1;
     private static final long[] VALUES = {1, 20, 5, 100, 2};
+
+    private final int coinCount = isLarge() ? 20_000 : 800;
+    private final int roundCount = isLarge() ? 50 : 4;
+    private final int industrySize = isLarge() ? 5 : 2;
+    private final int hubParty = 4 * industrySize;
+    private final int mintParty = hubParty + 1;
 
     @TempDir
     Path folder;
 
-    private final List<Identity> parties = IntStream.rangeClosed(0, MINT)
+    private final List<Identity> parties = IntStream.rangeClosed(0, mintParty)
             .mapToObj(i -> Identities.wellKnown("party " + i))
             .toList();
     private final List<String> names = parties.stream()
             .map(party -> HexFormat.of().formatHex(party.id().key().toByteArray()))
             .toList();
-    private final int[][] holders = new int[COINS][ROUNDS + 1];
-    private final long[][] amounts = new long[MINT][MINT];
-    private final long[][] counts = new long[MINT][MINT];
+    private final int[][] holders = new int[coinCount][roundCount + 1];
+    private final long[][] amounts = new long[mintParty][mintParty];
+    private final long[][] counts = new long[mintParty][mintParty];
+
+    /** Whether it makes a million transfers. */
+    boolean isLarge() {
+        return !SPARK.isEmpty();
+    }
 
     @Test
     void trailsFlowsAndTheAuditAgreeWithARecount() throws Exception {
@@ -82,26 +87,26 @@ class RecountIT {
         try (ReplicaGroup group = Replicas.embedded(
                 4,
                 GroupOptions.DEFAULT.withFolder(home, Durability.ASYNC),
-                Ledger.mount(LedgerConfiguration.usual(id(MINT), 1L << 40)))) {
+                Ledger.mount(LedgerConfiguration.usual(id(mintParty), 1L << 40)))) {
             List<Client> clients = parties.stream().map(group::client).toList();
             transfer(clients);
-            checkTrails(new MacClient(clients.get(HUB)));
+            checkTrails(new MacClient(clients.get(hubParty)));
         }
         Map<Path, Digest> before = contents(home);
         FlowCommandTest.assertHas(
                 CommandRun.of("export", "--input", home.toString(), "--output", export.toString()),
-                ": " + COINS * (ROUNDS + 1) + " rows");
+                ": " + coinCount * (roundCount + 1) + " rows");
         assertEquals(before, contents(home));
         assertEquals(
                 edges(),
                 rows(export.resolve("edges.parquet")).stream()
-                        .filter(row -> !row.startsWith(names.get(MINT)))
+                        .filter(row -> !row.startsWith(names.get(mintParty)))
                         .toList());
         checkReport(export);
         if (!SPARK.isEmpty()) {
             checkSpark(export);
         }
-        System.out.println(COINS * ROUNDS + " transfers, " + edges().size() + " edges, " + evaded()
+        System.out.println(coinCount * roundCount + " transfers, " + edges().size() + " edges, " + evaded()
                 + " evaded, Spark compared: " + !SPARK.isEmpty());
     }
 
@@ -114,21 +119,23 @@ class RecountIT {
     }
 
     private void transfer(List<Client> clients) {
-        for (int party = 0; party < HUB; party++) {
-            new MacClient(clients.get(MINT))
-                    .mint(VALUES[party % VALUES.length], COINS / HUB, id(party))
+        for (int party = 0; party < hubParty; party++) {
+            new MacClient(clients.get(mintParty))
+                    .mint(VALUES[party % VALUES.length], coinCount / hubParty, id(party))
                     .join()
                     .orThrow();
         }
-        IntStream.range(0, COINS).forEach(coin -> holders[coin][0] = coin / (COINS / HUB));
+        IntStream.range(0, coinCount).forEach(coin -> holders[coin][0] = coin / (coinCount / hubParty));
         Random random = new Random(20);
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < roundCount; round++) {
             Map<Integer, List<Spend>> spends = new TreeMap<>();
-            for (int coin = 0; coin < COINS; coin++) {
+            for (int coin = 0; coin < coinCount; coin++) {
                 int payer = holders[coin][round];
-                int industry = payer / INDUSTRY | (random.nextInt(2 * ROUNDS) == 0 ? 1 : 0);
-                boolean isTax = round == ROUNDS - 1 && industry < 2 && random.nextInt(30) == 0;
-                int payee = isTax ? HUB : industry * INDUSTRY + (payer + 1 + random.nextInt(INDUSTRY - 1)) % INDUSTRY;
+                int industry = payer / industrySize | (random.nextInt(2 * roundCount) == 0 ? 1 : 0);
+                boolean isTax = round == roundCount - 1 && industry < 2 && random.nextInt(30) == 0;
+                int payee = isTax
+                        ? hubParty
+                        : industry * industrySize + (payer + 1 + random.nextInt(industrySize - 1)) % industrySize;
                 holders[coin][round + 1] = payee;
                 amounts[payer][payee] += value(coin);
                 counts[payer][payee]++;
@@ -144,7 +151,7 @@ class RecountIT {
 
     /** Every hop of every coin, every balance, and the proofs of some trails. */
     private void checkTrails(MacClient reader) {
-        int[] seen = new int[COINS];
+        int[] seen = new int[coinCount];
         MoneyFlowGraph.Builder<ClientId> builder = MoneyFlowGraph.builder();
         reader.hops().forEachRemaining(move -> {
             int coin = (int) move.coin().serial() - 1;
@@ -152,17 +159,17 @@ class RecountIT {
             assertEquals(
                     List.of(
                             position,
-                            id(position == 0 ? MINT : holders[coin][position - 1]),
+                            id(position == 0 ? mintParty : holders[coin][position - 1]),
                             id(holders[coin][position]),
                             value(coin)),
                     List.of(move.position(), move.payer(), move.payee(), move.value()));
             builder.add(move.payer(), move.payee(), move.value());
         });
-        assertTrue(Arrays.stream(seen).allMatch(hops -> hops == ROUNDS + 1));
+        assertTrue(Arrays.stream(seen).allMatch(hops -> hops == roundCount + 1));
         MoneyFlowGraph<ClientId> graph = builder.build();
-        IntStream.range(0, MINT)
+        IntStream.range(0, mintParty)
                 .forEach(party -> assertEquals(reader.balance(id(party)).join(), graph.storage(id(party))));
-        for (int coin = 0; coin < COINS; coin += 499) {
+        for (int coin = 0; coin < coinCount; coin += 499) {
             CoinId serial = new CoinId(coin + 1L);
             Trail trail = reader.trail(serial, 0).join().orThrow();
             assertEquals("", trail.reasonAgainst(serial, trail.roots()));
@@ -180,19 +187,19 @@ class RecountIT {
 
     /** From the coins that the party held at both ends of the period, not from the edges. */
     private long base(int party) {
-        return amounts[party][HUB]
-                + IntStream.range(0, COINS)
-                        .mapToLong(coin -> (holders[coin][ROUNDS] == party ? value(coin) : 0)
+        return amounts[party][hubParty]
+                + IntStream.range(0, coinCount)
+                        .mapToLong(coin -> (holders[coin][roundCount] == party ? value(coin) : 0)
                                 - (holders[coin][0] == party ? value(coin) : 0))
                         .sum();
     }
 
     private BigDecimal shortfall(int party) {
-        return BigDecimal.valueOf(Math.max(0, base(party)) - 10 * amounts[party][HUB], 1);
+        return BigDecimal.valueOf(Math.max(0, base(party)) - 10 * amounts[party][hubParty], 1);
     }
 
     private String evaded() {
-        return IntStream.range(1, HUB)
+        return IntStream.range(1, hubParty)
                 .mapToObj(party -> shortfall(party).max(BigDecimal.ZERO))
                 .reduce(BigDecimal.ZERO, BigDecimal::add)
                 .stripTrailingZeros()
@@ -200,7 +207,7 @@ class RecountIT {
     }
 
     private List<String> members(IntPredicate isMember) {
-        return IntStream.range(0, MINT)
+        return IntStream.range(0, mintParty)
                 .filter(isMember)
                 .mapToObj(names::get)
                 .sorted()
@@ -208,26 +215,26 @@ class RecountIT {
     }
 
     private List<String> industry(int party) {
-        return members(other -> other / INDUSTRY == party / INDUSTRY);
+        return members(other -> other / industrySize == party / industrySize);
     }
 
     private List<String> country(int party) {
-        return members(other -> other % HUB / (2 * INDUSTRY) == party % HUB / (2 * INDUSTRY));
+        return members(other -> other % hubParty / (2 * industrySize) == party % hubParty / (2 * industrySize));
     }
 
     private List<String> edges() {
         return table(
-                IntStream.range(0, MINT * MINT).filter(i -> counts[i / MINT][i % MINT] > 0),
+                IntStream.range(0, mintParty * mintParty).filter(i -> counts[i / mintParty][i % mintParty] > 0),
                 i -> List.of(
-                        names.get(i / MINT),
-                        names.get(i % MINT),
-                        amounts[i / MINT][i % MINT],
-                        counts[i / MINT][i % MINT]));
+                        names.get(i / mintParty),
+                        names.get(i % mintParty),
+                        amounts[i / mintParty][i % mintParty],
+                        counts[i / mintParty][i % mintParty]));
     }
 
     /** The least of all cuts in the first country between its first and its last party. The hub pays nobody. */
     private long minimumCut() {
-        int size = 2 * INDUSTRY;
+        int size = 2 * industrySize;
         return IntStream.range(0, 1 << (size - 1))
                 .filter(side -> side % 2 == 1)
                 .mapToLong(side -> IntStream.range(0, size * size)
@@ -244,32 +251,32 @@ class RecountIT {
                 "--json",
                 "--input",
                 export.toString(),
-                "--from=" + (COINS + 1),
+                "--from=" + (coinCount + 1),
                 "--tax-hub",
-                names.get(HUB),
+                names.get(hubParty),
                 "--tax-rate=0.1",
                 "--exempt",
                 names.get(0),
                 "--max-flow",
                 names.get(0),
-                names.get(2 * INDUSTRY - 1));
-        long estimate = IntStream.range(1, HUB)
-                .mapToLong(party -> base(party) - 10 * amounts[party][HUB])
+                names.get(2 * industrySize - 1));
+        long estimate = IntStream.range(1, hubParty)
+                .mapToLong(party -> base(party) - 10 * amounts[party][hubParty])
                 .sum();
         FlowCommandTest.assertHas(
                 run,
-                "payments:" + COINS * ROUNDS + ",",
-                "coins:" + COINS + ",gaps:0,",
+                "payments:" + coinCount * roundCount + ",",
+                "coins:" + coinCount + ",gaps:0,",
                 "strong:5,weak:2,",
                 "value:" + minimumCut() + ",",
                 "evaded:" + evaded() + ",estimate:"
                         + BigDecimal.valueOf(estimate, 1).stripTrailingZeros().toPlainString() + ",");
-        for (int party = 1; party < HUB; party++) {
+        for (int party = 1; party < hubParty; party++) {
             FlowCommandTest.assertHas(
                     run,
                     names.get(party) + ",inflow:" + inflow(party) + ",outflow:" + outflow(party) + ",",
                     names.get(party) + ",base:" + base(party) + ",due:"
-                            + BigDecimal.valueOf(Math.max(0, base(party)), 1) + ",paid:" + amounts[party][HUB]
+                            + BigDecimal.valueOf(Math.max(0, base(party)), 1) + ",paid:" + amounts[party][hubParty]
                             + ",shortfall:" + shortfall(party) + "}",
                     "parties:[" + String.join(",", industry(party)) + "],cycle");
         }
@@ -295,8 +302,8 @@ class RecountIT {
                 "org.kingcobra.spark.FlowJob",
                 export.resolve("hops.parquet").toString(),
                 result.toString(),
-                Integer.toString(COINS + 1),
-                names.get(HUB),
+                Integer.toString(coinCount + 1),
+                names.get(hubParty),
                 "0.1",
                 names.get(0));
         Process job = new ProcessBuilder(command)
@@ -312,7 +319,7 @@ class RecountIT {
         assertEquals(edges(), rows(result.resolve("edges")));
         assertEquals(
                 table(
-                        IntStream.range(0, MINT),
+                        IntStream.range(0, mintParty),
                         party -> List.of(
                                 names.get(party),
                                 inflow(party),
@@ -322,13 +329,13 @@ class RecountIT {
                 rows(result.resolve("parties")));
         assertEquals(
                 table(
-                        IntStream.range(0, COINS),
-                        coin -> List.of(coin + 1, ROUNDS + 1, names.get(holders[coin][ROUNDS]), 0)),
+                        IntStream.range(0, coinCount),
+                        coin -> List.of(coin + 1, roundCount + 1, names.get(holders[coin][roundCount]), 0)),
                 rows(result.resolve("trails")));
         assertEquals(
                 table(
-                        IntStream.range(1, HUB),
-                        party -> List.of(names.get(party), base(party), amounts[party][HUB], shortfall(party))),
+                        IntStream.range(1, hubParty),
+                        party -> List.of(names.get(party), base(party), amounts[party][hubParty], shortfall(party))),
                 rows(result.resolve("tax")));
     }
 

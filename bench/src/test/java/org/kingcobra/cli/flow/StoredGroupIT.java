@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Durability;
@@ -118,7 +118,7 @@ public class StoredGroupIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void aCheckpointIsReadWithoutTheOtherServices() throws IOException {
         FlowCommandTest.assertHas(fineAndRead(290), "parties:2,edges:2,", "coins:1000,gaps:0,");
     }

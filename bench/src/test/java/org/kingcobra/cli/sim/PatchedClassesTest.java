@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -20,6 +21,7 @@ import org.kingcobra.planted.ShippedSources;
 import org.kingcobra.planted.World;
 
 /** Bugs are planted in copies of shipped classes, and in nothing else. */
+@Tag("full")
 class PatchedClassesTest {
     static final List<PlantedBug> BUGS = PlantedBugs.ALL;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,6 +16,7 @@ import org.kingcobra.planted.World;
 import org.kingcobra.sim.Scenario;
 
 /** Checks that seldom have anything to find do find what they are there for. */
+@Tag("full")
 class PlantedScenariosTest {
     private static final int SEEDS = 20;
     private static final String SETTINGS = "4.8.16.1048576.1024.200000.50000.500000:4.25.3.10000:2000000";

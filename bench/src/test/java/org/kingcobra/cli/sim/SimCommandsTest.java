@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.Occasion;
 
+@Tag("full")
 class SimCommandsTest {
     @Test
     void aRunEndsWithTheNumberOfViolations() {
@@ -156,6 +158,13 @@ class SimCommandsTest {
                 .size();
         assertEquals(
                 "found 1 of 1, median plan " + drawn + " faults", run.lines().get(1));
+    }
+
+    @Test
+    @Tag("nightly")
+    void everyPlantedBugIsFound() {
+        CommandRun run = CommandRun.of("sim", "planted", "--no-shrink");
+        assertEquals(ExitCode.OK, run.status(), run::out);
     }
 
     @Test

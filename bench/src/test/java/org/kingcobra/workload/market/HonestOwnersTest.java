@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.ClientLoad;
@@ -20,14 +21,10 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
  * invariants of each run check that nobody honest is convicted (I10), and that every cheat is whom a victim has reported (I11).
  */
 class HonestOwnersTest {
-    private static final boolean IS_NIGHTLY = Boolean.getBoolean("kingcobra.nightly");
-    /** Payments, orders and readings together; a hundred thousand with {@code -Dkingcobra.nightly=true}. */
-    private static final long DEEDS = IS_NIGHTLY ? 100_000 : 200;
 
     private static final OrderSettings SETTINGS =
             new OrderSettings(4, 128, 64, 1 << 20, 1_024, 1_000_000, 250_000, 1_000_000);
     private static final int CLIENTS = 8;
-    private static final int OPERATIONS_EACH = IS_NIGHTLY ? 2_000 : 150;
     private static final int TOGETHER = 24;
     private static final long THINK_MICROS = 2_000;
     private static final long CLOCK_MICROS = 50_000;
@@ -37,12 +34,23 @@ class HonestOwnersTest {
     }
 
     @Test
+    @Tag("full")
     void honestOwnersAreNeverConvictedAndEveryProvenCheatIs() {
+        trade(200, 150);
+    }
+
+    @Test
+    @Tag("nightly")
+    void honestOwnersOutlastAHundredThousandDeeds() {
+        trade(100_000, 2_000);
+    }
+
+    private void trade(long deedsMin, int operationsEach) {
         ActivityCounts tally = new ActivityCounts();
         MarketWorkload market = new MarketWorkload(Size.USUAL, tally);
-        ClientLoad load = new ClientLoad(CLIENTS, OPERATIONS_EACH, TOGETHER, THINK_MICROS);
+        ClientLoad load = new ClientLoad(CLIENTS, operationsEach, TOGETHER, THINK_MICROS);
         int runs = 0;
-        while (deeds(tally) < DEEDS || tally.of(Kind.CONVICTIONS) == 0) {
+        while (deeds(tally) < deedsMin || tally.of(Kind.CONVICTIONS) == 0) {
             Scenario scenario = new Scenario(4, runs++, market.name(), SETTINGS, load, 0, false, FaultPlan.EMPTY)
                     .with(Deployment.PLAIN.withClockMicros(CLOCK_MICROS));
             SimReport report = Simulation.run(scenario, market);

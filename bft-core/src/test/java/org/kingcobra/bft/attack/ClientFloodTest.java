@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Identities;
@@ -31,6 +32,7 @@ import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.model.Digest;
 
 /** Each frame of a client may cost a signature check, and votes wait for the frames before them. */
+@Tag("full")
 class ClientFloodTest implements TransportHandler {
     private static final int CLIENTS = 8;
     private static final int FRAMES = 1_000;

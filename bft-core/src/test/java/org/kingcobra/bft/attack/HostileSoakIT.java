@@ -3,7 +3,6 @@ package org.kingcobra.bft.attack;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Stopwatch;
 import com.sun.management.UnixOperatingSystemMXBean;
@@ -15,15 +14,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
 import org.kingcobra.bft.internal.runtime.Soak;
 
 /** All attacks of strangers and links in turn, under load. What the process holds must not grow from round to round. */
+@Tag("nightly")
 class HostileSoakIT {
-    private static final int SECONDS =
-            Integer.getInteger("kingcobra.soak.seconds", Boolean.getBoolean("kingcobra.nightly") ? 600 : 0);
+    private static final int SECONDS = Integer.getInteger("kingcobra.soak.seconds", 600);
     private static final String MARKER = "plaintext marker";
 
     private static final List<LinkFault> FAULTS = List.of(LinkFault.values());
@@ -56,7 +56,6 @@ class HostileSoakIT {
 
     @Test
     void memoryThreadsAndDescriptorsStayLevel(@TempDir Path folder) throws IOException {
-        assumeTrue(SECONDS > 0, "the soak needs -Dkingcobra.soak.seconds");
         Random random = new Random(1);
         try (AttackedGroup group = new AttackedGroup(folder)) {
             for (int seat = 0; seat < AttackedGroup.REPLICAS; seat++) {

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group in a network namespace of its own, where the kernel drops packets and nothing closes a connection. */
@@ -21,7 +21,7 @@ class NetworkNamespaceIT {
             "ip link set lo mtu 1280 up && tc qdisc add dev lo root tbf rate 20mbit burst 16k limit 32k";
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void theGroupOutlivesPacketLossAndADeadInterface(@TempDir Path folder) throws Exception {
         assumeTrue(
                 shell("unshare -Urn sh -c '" + SETUP + "'") == 0,

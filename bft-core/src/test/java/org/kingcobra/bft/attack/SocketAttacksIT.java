@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -97,7 +97,7 @@ class SocketAttacksIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void aReplicaThatHearsNothingCatchesUp() {
         IntStream.rangeClosed(0, AttackedGroup.CLIENT)
                 .forEach(from -> group.proxy.inject(from, 2, LinkFault.PARTITION));
@@ -261,7 +261,7 @@ class SocketAttacksIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void aReplicaThatLostItsFolderReturnsUnderLoad() throws IOException {
         group.crash(1);
         MoreFiles.deleteRecursively(group.data(1), RecursiveDeleteOption.ALLOW_INSECURE);

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,8 +33,6 @@ import org.kingcobra.fusion.service.SensorRecord.Counts;
  * cover.
  */
 class HonestSensorsTest {
-    /** A million with {@code -Dkingcobra.nightly=true}. */
-    private static final int ROUNDS = Boolean.getBoolean("kingcobra.nightly") ? 1_000_000 : 10_000;
 
     private static final int SENSORS = 7;
     private static final int FAULTY = 2;
@@ -74,11 +73,23 @@ class HonestSensorsTest {
     /** As many sensors as tau allows are faulty together, and report what just misses the truth. Some rounds lack sensors. */
     @ParameterizedTest
     @EnumSource(Offset.class)
+    @Tag("full")
     void aSensorWhoseIntervalHoldsTheTruthIsNeverConvicted(Offset offset) {
+        fuseRounds(offset, 10_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Offset.class)
+    @Tag("nightly")
+    void anHonestSensorOutlastsAMillionRounds(Offset offset) {
+        fuseRounds(offset, 1_000_000);
+    }
+
+    private void fuseRounds(Offset offset, int roundCount) {
         FusionRig rig = FusionRig.of(rules(SENSORS, FAULTY));
         Random chance = new Random(offset.name().hashCode());
         int together = FusionLimits.openRoundsMax(SENSORS);
-        for (long first = 0; first < ROUNDS; first += together) {
+        for (long first = 0; first < roundCount; first += together) {
             List<List<Reading>> readings = new ArrayList<>();
             for (int sensor = 0; sensor < SENSORS; sensor++) {
                 readings.add(new ArrayList<>());
@@ -96,7 +107,7 @@ class HonestSensorsTest {
         }
         for (int number = 1; number <= SENSORS - FAULTY; number++) {
             Counts counts = rig.record(number).counts();
-            assertTrue(counts.compared() > ROUNDS / 2, counts::toString);
+            assertTrue(counts.compared() > roundCount / 2, counts::toString);
             assertEquals(0, counts.broken());
             assertEquals(List.of(), rig.evidence(number));
         }

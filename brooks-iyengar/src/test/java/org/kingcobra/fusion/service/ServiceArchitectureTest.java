@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 
 /** What a replicated service must not lean on. */
 @AnalyzeClasses(packages = "org.kingcobra.fusion.service", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("full")
 class ServiceArchitectureTest {
     @ArchTest
     static final ArchRule theServiceKnowsNoThreadSocketOrEngine = noClasses()

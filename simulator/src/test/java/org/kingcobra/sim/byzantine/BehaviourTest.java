@@ -7,7 +7,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Every behaviour of the catalogue, in the first leader's seat and in another, on calm and on rough links. */
 class BehaviourTest {
-    private static final int SEEDS = 2;
+    private static final int SEEDS = Stage.seeds(2);
 
     @ParameterizedTest
     @EnumSource(Behaviour.class)

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.kingcobra.sim.Stage;
 
 /** Two replicas with one key, by the small-scope method: every scenario of a few rounds, a sample of them in each build. */
@@ -55,7 +55,7 @@ public class TwinsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void everyScenarioOfThreeRoundsIsSurvived() {
         enumerate(THREE_ROUNDS, 0, THREE_ROUNDS.count());
         enumerate(TWO_ROUNDS, 0, TWO_ROUNDS.count());

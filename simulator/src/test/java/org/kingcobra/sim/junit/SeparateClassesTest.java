@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.DiscoverySelector;
@@ -48,6 +49,7 @@ import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /** Tests in simulation as JUnit runs them: what differs between processes differs between replicas. */
+@Tag("full")
 class SeparateClassesTest {
     @TempDir
     private Path folder;

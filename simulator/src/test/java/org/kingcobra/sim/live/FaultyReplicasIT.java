@@ -18,12 +18,12 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
@@ -43,8 +43,6 @@ import org.kingcobra.sim.fault.Behaviour;
 /** Each way to misbehave, in a real group under load: the answers stay right, the group goes on, and who can be proved faulty is named. */
 class FaultyReplicasIT {
     private static final int ANSWERS = 600;
-    /** A slow leader takes almost a second for each round. */
-    private static final int SLOW_ANSWERS = Boolean.getBoolean("kingcobra.nightly") ? ANSWERS : 64;
 
     private static final int IN_FLIGHT = 16;
     private static final GroupOptions PATIENT =
@@ -62,6 +60,9 @@ class FaultyReplicasIT {
             Behaviour.FORGER,
             Behaviour.DOUBLE_VOTER,
             Behaviour.FALSE_REPLIES);
+
+    /** A slow leader takes almost a second for each round. */
+    private int slowAnswers = 64;
 
     private int answered;
     private long longestNanos;
@@ -104,15 +105,23 @@ class FaultyReplicasIT {
         }
     }
 
-    static Stream<Behaviour> overTls() {
-        return Boolean.getBoolean("kingcobra.nightly")
-                ? Stream.of(Behaviour.values())
-                : Stream.of(Behaviour.FALSE_REPLIES);
+    @Test
+    @Tag("nightly")
+    void aSlowLeaderIsOutlastedForAllAnswers(@TempDir Path folder) {
+        slowAnswers = ANSWERS;
+        theGroupGoesOnWithRightAnswers(Behaviour.SLOW_LEADER, folder);
+    }
+
+    @Test
+    void falseRepliesAreExposedOverTls(@TempDir Path folder) throws InterruptedException {
+        overTls(Behaviour.FALSE_REPLIES, folder);
     }
 
     @ParameterizedTest
-    @MethodSource
+    @EnumSource
+    @Tag("nightly")
     void overTls(Behaviour behaviour, @TempDir Path folder) throws InterruptedException {
+        slowAnswers = ANSWERS;
         try (FaultyTlsGroup group = new FaultyTlsGroup(folder, Mount.of(Counting::new))) {
             group.startAll();
             try (Client client = Clients.connect(group.config, Identities.generate(), PATIENT.client())) {
@@ -169,7 +178,7 @@ class FaultyReplicasIT {
             if (AT_RESTARTS.contains(behaviour) || (mayRestart(behaviour) && round > 0)) {
                 restart(group, round % 4, behaviour, client);
             }
-            count(client, behaviour == Behaviour.SLOW_LEADER ? SLOW_ANSWERS : ANSWERS);
+            count(client, behaviour == Behaviour.SLOW_LEADER ? slowAnswers : ANSWERS);
         }
         assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), "nobody else is blamed");
         boolean isReported = client.faults().stream()

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -30,9 +31,6 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** A real embedded group changes while a client counts. Each count must come once, in order, and be read back. */
 class ReconfigurationIT {
-    /** The group grows to this size. */
-    private static final int LARGEST =
-            Integer.getInteger("kingcobra.replicas", Boolean.getBoolean("kingcobra.nightly") ? 8 : 5);
 
     private final Identity admin = Identities.generate();
     private final FaultyReplicas replicas = FaultyReplicas.start(
@@ -53,6 +51,16 @@ class ReconfigurationIT {
 
     @Test
     void aGroupGrowsAndLosesItsFirstReplicas() {
+        growAndShrink(Integer.getInteger("kingcobra.replicas", 5));
+    }
+
+    @Test
+    @Tag("nightly")
+    void aGroupGrowsToEightAndLosesAllItsFirstReplicas() {
+        growAndShrink(8);
+    }
+
+    private void growAndShrink(int largest) {
         CountDownLatch retired = new CountDownLatch(1);
         group.onStop(stop -> {
             if (stop.reason().contains("retired") && !stop.groupStopped()) {
@@ -60,17 +68,17 @@ class ReconfigurationIT {
             }
         });
         underLoad(() -> {
-            for (int seat = 4; seat < LARGEST; seat++) {
+            for (int seat = 4; seat < largest; seat++) {
                 Identity newcomer = Identities.generate();
                 authority.add(seat, newcomer.id(), "");
                 group.start(seat, newcomer);
                 assertEquals(seat + 1, authority.awaitVoting(seat).size().n());
             }
-            IntStream.range(0, LARGEST - 4).forEach(seat -> authority.remove(seat, true));
+            IntStream.range(0, largest - 4).forEach(seat -> authority.remove(seat, true));
             assertTrue(Uninterruptibles.awaitUninterruptibly(retired, Duration.ofMinutes(2)));
         });
         assertEquals(
-                IntStream.range(LARGEST - 4, LARGEST).boxed().toList(),
+                IntStream.range(largest - 4, largest).boxed().toList(),
                 authority.configuration().voters());
         assertEquals(List.of(), client.faults());
     }

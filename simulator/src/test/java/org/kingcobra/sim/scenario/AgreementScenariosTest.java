@@ -24,7 +24,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to make correct replicas decide differently, or to rewrite what was decided. */
 class AgreementScenariosTest {
-    private static final int SEEDS = 5;
+    private static final int SEEDS = Stage.seeds(5);
 
     @Test
     @Attack("S9")
@@ -147,7 +147,7 @@ class AgreementScenariosTest {
     @Attack("S5")
     void aNewLeaderThatShowsEachPeerOtherStopDatasDividesNobody() {
         int withDifferentSyncs = 0;
-        for (int seed = 0; seed < 2 * SEEDS; seed++) {
+        for (int seed = 0; seed < 10; seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
             Stage stage = Stage.of(seed, 4)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)

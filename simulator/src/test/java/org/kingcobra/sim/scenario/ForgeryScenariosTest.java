@@ -21,7 +21,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Operations that nobody asked for, operations that come again, and bytes that are none. */
 class ForgeryScenariosTest {
-    private static final int SEEDS = 4;
+    private static final int SEEDS = Stage.seeds(4);
     private static final int HOST = 0;
     private static final long LATER_MICROS = 5_000_000;
     private static final long NEVER_REACHED = 1_000;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +20,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to keep clients waiting. */
 class LivenessScenariosTest {
-    private static final int SEEDS = 4;
+    private static final int SEEDS = Stage.seeds(4);
     private static final long SOON_MICROS = 5_000_000;
 
     @ParameterizedTest
@@ -50,6 +51,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L23")
+    @Tag("full")
     void aDeadReplicaDoesNotSlowClientsDown() {
         Stage whole = new Stage(1, new Stage.Size(4, 4, 250)).survives();
         Stage withoutOne = new Stage(1, new Stage.Size(4, 4, 250)).crash(3, 0).run();

@@ -11,6 +11,7 @@ import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.Stage;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to let clients read what is not so any more, or never was. */
@@ -20,7 +21,7 @@ class ReadScenariosTest {
             "v1:4:1:register:4.8.16.1048576.1024.200000.50000.500000:4.25.3.10000:2000000:within:byz,1,0-ever,"
                     + "STALE+oneway,100000-1500000,0.1.2,3+links,0-ever,100,1000,0,0,0";
 
-    private static final int SEEDS = 10;
+    private static final int SEEDS = Stage.seeds(10);
 
     @ParameterizedTest
     @ValueSource(strings = {"STALE", "FALSE_REPLIES"})

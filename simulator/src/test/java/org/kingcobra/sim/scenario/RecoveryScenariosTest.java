@@ -16,7 +16,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Replicas that come late, fall behind or come back, and donors that deceive them. */
 class RecoveryScenariosTest {
-    private static final int SEEDS = 4;
+    private static final int SEEDS = Stage.seeds(4);
     private static final long MINUTES_MICROS = 300_000_000L;
     /** Two states of this group and the records behind the older one are less. */
     private static final long DISK_BYTES_MAX = 300_000;
@@ -50,7 +50,7 @@ class RecoveryScenariosTest {
         boolean hasGivenAManifest = false;
         boolean hasGivenAChunk = false;
         long decisions = 0;
-        for (int seed = 0; seed < 4 * SEEDS; seed++) {
+        for (int seed = 0; seed < 16; seed++) {
             int faulty = seed % 2; // donors are asked in turn: one that comes first is asked
             Stage stage =
                     Stage.of(seed, 4).behaviours(faulty, Behaviour.FALSE_STATE).cutOff(3, 2_000, 2_000_000);
@@ -174,7 +174,7 @@ class RecoveryScenariosTest {
     @Attack("E9")
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
-        for (int seed = 0; seed < 2 * SEEDS; seed++) {
+        for (int seed = 0; seed < 8; seed++) {
             Stage stage = Stage.of(seed, 4)
                     .rough()
                     .behaviours(2, Behaviour.FALSE_STATE)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,12 +20,13 @@ import org.kingcobra.sim.fault.DiskOutcome;
 
 /** Replicas, and whole groups, that start with what is on their disks. */
 class RestartScenariosTest {
-    private static final int SEEDS = 4;
+    private static final int SEEDS = Stage.seeds(4);
     private static final long LATER_MICROS = 2_000_000;
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     @Attack("E3")
+    @Tag("full")
     void withoutAnyThirdTheOthersStartAndItComesWheneverItWants(int f) {
         int replicas = 3 * f + 1;
         for (int first = 0; first < replicas; first++) {
@@ -54,6 +56,7 @@ class RestartScenariosTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     @Attack("E8")
+    @Tag("full")
     void aThirdThatLostItsDisksIsSeatedAnewAndVotesForNothingTwice(int f) {
         for (long at = 1_000; at < 40_000; at += 6_000) {
             Stage stage = Stage.of(at, 3 * f + 1);
@@ -110,6 +113,7 @@ class RestartScenariosTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
+    @Tag("full")
     void aWholeGroupThatIsKilledLosesNothingThatAClientWasTold(int f) {
         int replicas = 3 * f + 1;
         for (long at = 1_000; at < 30_000; at += 1_700L * f) {
@@ -163,6 +167,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L17")
+    @Tag("full")
     void aReplicaThatStandsStillForMinutesUnderLoadCatchesUp() {
         for (int seat = 0; seat < 4; seat++) {
             long minutes = 300_000_000L;

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
@@ -23,6 +24,7 @@ class BftSmartOrderIT {
     private static final int PER_THREAD = 250;
 
     @Test
+    @Tag("smoke")
     void envelopesHandedInDifferentOrdersAreExecutedInOneOrderAndNoneIsLostOrInvented() throws Exception {
         try (TestGroup group = TestGroup.ofFour()) {
             Set<String> submitted = submitFromManyThreads(group, 4);

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +92,7 @@ class ServiceFailureTest {
     }
 
     @Test
+    @Tag("full")
     void anOverflowInTheMiddleOfAChangeIsTakenBack() throws InterruptedException {
         Thread small = new Thread(
                 null,

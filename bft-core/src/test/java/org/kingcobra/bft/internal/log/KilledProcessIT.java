@@ -7,24 +7,34 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What was confirmed as synced is there after {@code kill -9}, whenever that comes. */
 class KilledProcessIT {
-    private static final int KILLS = Boolean.getBoolean("kingcobra.nightly") ? 50 : 8;
     private static final int LINES_MAX = 300;
 
     @TempDir
     Path folder;
 
     @Test
-    void whatWasConfirmedIsThereAfterEachOfFiftyKills() throws Exception {
+    void confirmedRecordsOutliveEachKill() throws Exception {
+        killRepeatedly(8);
+    }
+
+    @Test
+    @Tag("nightly")
+    void confirmedRecordsOutliveFiftyKills() throws Exception {
+        killRepeatedly(50);
+    }
+
+    private void killRepeatedly(int kills) throws Exception {
         long confirmed = 0;
-        for (int kill = 0; kill < KILLS; kill++) {
+        for (int kill = 0; kill < kills; kill++) {
             confirmed = logUntilKilled(confirmed);
         }
-        assertTrue(confirmed > KILLS, "expected a log that grows, it ends at " + confirmed);
+        assertTrue(confirmed > kills, "expected a log that grows, it ends at " + confirmed);
         try (FileStorage storage = FileStorage.open(folder)) {
             Recovered recovered = LoggingProcess.open(storage, 1).recovered();
             assertTrue(LoggingProcess.lastOf(recovered) >= confirmed, () -> "lost some of " + recovered.reason());

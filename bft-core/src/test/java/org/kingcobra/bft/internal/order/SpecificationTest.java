@@ -10,13 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks docs/spec with TLC. The long searches run nightly, since no change of the code affects them. */
+@Tag("full")
 class SpecificationTest {
     private static final Path SPECIFICATION = Path.of("..", "docs", "spec");
     private static final String HOLDS = "Flaw = \"none\"";
@@ -30,7 +31,7 @@ class SpecificationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"accepts after its STOP", "starts from a quorum less one"})
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void aBrokenRuleBreaksAgreement(String flaw) throws Exception {
         Run run = check("Flaw = \"" + flaw + "\"");
         assertEquals(INVARIANT_VIOLATED, run.status(), run::output);
@@ -44,7 +45,7 @@ class SpecificationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void theRulesKeepAgreement() throws Exception {
         Run run = check(HOLDS);
         assertEquals(NO_ERROR, run.status(), run::output);

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
@@ -18,6 +19,7 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Identity;
 
 /** Clients want more than the group can do, and nobody is faulty. */
+@Tag("full")
 class OverloadTest {
     /** Two batches of four under way, and 30 ms from a proposal to its decision: some 260 envelopes a second. */
     private static final OrderSettings SLOW = new OrderSettings(2, 4, 4, 1 << 16, 1 << 12, 500_000, 100_000, 200_000);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
@@ -19,6 +20,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
 /** Clients whose operations find no room behind the long answers to others. */
+@Tag("full")
 class RoomInBatchesTest {
     private static final OrderSettings SETTINGS = new OrderSettings(2, 64, 64, 1 << 16, 64, 500_000, 50_000, 200_000);
     /** So many of these answers leave no room for another. */

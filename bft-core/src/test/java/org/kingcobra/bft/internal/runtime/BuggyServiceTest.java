@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 
 /** A bug in a service, or a start that fails, costs a group in a folder no answered command. */
+@Tag("full")
 class BuggyServiceTest {
     @TempDir
     Path folder;

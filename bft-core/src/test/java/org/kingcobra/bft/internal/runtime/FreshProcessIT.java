@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
@@ -33,6 +34,16 @@ class FreshProcessIT {
 
     @Test
     void groupsStartWithTheRequiredDependenciesAloneAndLeaveNothing(@TempDir Path folder) throws Exception {
+        startGroups(folder, "2");
+    }
+
+    @Test
+    @Tag("nightly")
+    void aHundredGroupsInFoldersLeaveNothing(@TempDir Path folder) throws Exception {
+        startGroups(folder, "100");
+    }
+
+    private void startGroups(Path folder, String inFolder) throws Exception {
         String classPath = Splitter.on(File.pathSeparatorChar)
                 .splitToStream(System.getProperty("java.class.path"))
                 .filter(entry ->
@@ -40,7 +51,6 @@ class FreshProcessIT {
                 .collect(Collectors.joining(File.pathSeparator));
         Path temporary = Files.createDirectory(folder.resolve("tmp"));
         Path log = folder.resolve("log");
-        String inFolder = Boolean.getBoolean("kingcobra.nightly") ? "100" : "2";
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Djava.io.tmpdir=" + temporary,

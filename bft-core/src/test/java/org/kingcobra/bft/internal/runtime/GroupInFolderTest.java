@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
@@ -38,6 +39,7 @@ class GroupInFolderTest {
     }
 
     @Test
+    @Tag("full")
     void aGroupGoesOnWhereItWasClosed() {
         Identity alice = Identities.generate();
         List<Genesis> genesis = new ArrayList<>();
@@ -79,6 +81,7 @@ class GroupInFolderTest {
     }
 
     @Test
+    @Tag("full")
     void aFolderHasOneGroupAtATime() {
         try (ContractGroup contract = start()) {
             GroupStartException refused = assertThrows(GroupStartException.class, this::start);
@@ -88,6 +91,7 @@ class GroupInFolderTest {
     }
 
     @Test
+    @Tag("full")
     void aReplicaThatLostItsFolderIsTakenInAgain() throws IOException {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
@@ -129,6 +133,7 @@ class GroupInFolderTest {
     }
 
     @Test
+    @Tag("full")
     void aFolderKeepsItsRulesWhenAReplicaHasLessHeap() {
         start().close();
         GroupOptions options = GroupOptions.in(folder);
@@ -137,6 +142,7 @@ class GroupInFolderTest {
     }
 
     @Test
+    @Tag("full")
     void aStoppedGroupIsStartedFromItsFolderAndNotReplicaByReplica() {
         try (ContractGroup contract = start()) {
             contract.crash(1);

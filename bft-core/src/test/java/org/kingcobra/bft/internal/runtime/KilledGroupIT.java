@@ -11,13 +11,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All replicas at once end with {@code kill -9}, under load, and start again from their folder. */
 class KilledGroupIT {
-    private static final int KILLS =
-            Integer.getInteger("kingcobra.kills", Boolean.getBoolean("kingcobra.nightly") ? 20 : 4);
     private static final int LINES_MAX = 500;
 
     private final Set<String> acknowledged = new HashSet<>();
@@ -27,10 +26,20 @@ class KilledGroupIT {
 
     @Test
     void nothingAcknowledgedIsLostAndNothingIsDoneTwice() throws Exception {
-        for (int run = 0; run <= KILLS; run++) {
+        killRepeatedly(Integer.getInteger("kingcobra.kills", 4));
+    }
+
+    @Test
+    @Tag("nightly")
+    void acknowledgedCommandsOutliveTwentyKills() throws Exception {
+        killRepeatedly(20);
+    }
+
+    private void killRepeatedly(int kills) throws Exception {
+        for (int run = 0; run <= kills; run++) {
             loadUntilKilled(run);
         }
-        assertTrue(acknowledged.size() > KILLS, "expected a group that works, it acknowledged " + acknowledged.size());
+        assertTrue(acknowledged.size() > kills, "expected a group that works, it acknowledged " + acknowledged.size());
     }
 
     private void loadUntilKilled(int run) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -18,6 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /** BUSY on its way from real replicas to the client. */
+@Tag("full")
 class OverloadedGroupTest {
     private static final int NEVER_MILLIS = 600_000;
 

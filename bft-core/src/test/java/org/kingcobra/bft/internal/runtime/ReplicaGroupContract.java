@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
@@ -83,6 +84,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
 
     /** Nothing else is ordered between command and replay: a group at rest answers as well as a busy one. */
     @Test
+    @Tag("full")
     void aReplayedCommandGetsTheCachedReplyAndActsOnceOnAGroupAtRest() {
         Identity attacker = Identities.generate();
         try (ContractGroup contract = start()) {
@@ -240,6 +242,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     }
 
     @Test
+    @Tag("full")
     void aCommandThatOverflowsTheStackIsRefusedAndTheGroupGoesOn() {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
@@ -276,6 +279,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     }
 
     @Test
+    @Tag("full")
     void manyLivesLeaveNoThreadBehind() {
         List<Thread> before = threads();
         for (int life = 0; life < lives(); life++) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,14 +21,24 @@ import org.kingcobra.bft.Reply;
 
 /** Replicas that crash and come back while clients work. */
 class RestartTest {
-    private static final boolean NIGHTLY = Boolean.getBoolean("kingcobra.nightly");
     private static final int OPERATIONS_BETWEEN = 50;
 
     @ParameterizedTest
     @CsvSource({"MEMORY, 8", "DURABLE, 3"})
+    @Tag("full")
     void replicasThatCrashInTurnsComeBackAndNothingIsLostOrDoneTwice(
-            Durability durability, int usualCrashes, @TempDir Path folder) {
-        int crashes = NIGHTLY ? 100 : usualCrashes;
+            Durability durability, int crashes, @TempDir Path folder) {
+        crashInTurns(durability, crashes, folder);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MEMORY", "DURABLE"})
+    @Tag("nightly")
+    void aHundredCrashesLoseNothing(Durability durability, @TempDir Path folder) {
+        crashInTurns(durability, 100, folder);
+    }
+
+    private void crashInTurns(Durability durability, int crashes, Path folder) {
         GroupOptions options = durability == Durability.MEMORY ? GroupOptions.DEFAULT : GroupOptions.in(folder);
         long seed = System.nanoTime();
         Random random = new Random(seed);

@@ -1,11 +1,13 @@
 package org.kingcobra.bft.internal.runtime;
 
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.kingcobra.bft.GroupOptions;
 
 /** The library's own ordering protocol: as services are tested on it, and as it tolerates faults. */
 class SmartGroupContractTest {
     @Nested
+    @Tag("full")
     class OneReplica extends ReplicaGroupContract {
         @Override
         protected GroupOptions engine() {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +25,7 @@ class SoakIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 100})
-    @EnabledIfSystemProperty(named = "kingcobra.nightly", matches = "true")
+    @Tag("nightly")
     void liveHeapStaysLevelOverAMillionCommands(int perEnvelope) throws Exception {
         soak(1_000_000, 100_000, perEnvelope, 1);
     }

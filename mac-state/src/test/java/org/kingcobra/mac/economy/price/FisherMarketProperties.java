@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.model.Rational;
@@ -22,7 +23,6 @@ import org.kingcobra.mac.economy.price.Equilibrium.Purchase;
 import org.kingcobra.mac.economy.price.Equilibrium.Residuals;
 
 class FisherMarketProperties {
-    private static final boolean NIGHTLY = Boolean.getBoolean("kingcobra.nightly");
 
     @Property(tries = 60)
     void smallMarketsAgreeWithASearchOfAllSupports(@ForAll @Size(12) List<@IntRange(max = 3) Integer> numbers) {
@@ -111,8 +111,18 @@ class FisherMarketProperties {
 
     @Property(tries = 100)
     void doublesAloneCertifyTiedAndBadlyScaledMarkets(@ForAll @IntRange(max = 999) int seed) {
+        certifyHardMarkets(seed, 1);
+    }
+
+    @Property(tries = 100)
+    @Tag("nightly")
+    void doublesAloneCertifyTwentyThousandHardMarkets(@ForAll @IntRange(max = 999) int seed) {
+        certifyHardMarkets(seed, 200);
+    }
+
+    private void certifyHardMarkets(int seed, int count) {
         Random random = new Random(seed);
-        for (int i = 0; i < (NIGHTLY ? 200 : 1); i++) {
+        for (int i = 0; i < count; i++) {
             assertTrue(
                     new FisherSolver(hardMarket(random, 30))
                             .attempt(Arithmetic.DOUBLE)

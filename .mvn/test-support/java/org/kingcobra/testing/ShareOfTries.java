@@ -1,0 +1,32 @@
+package org.kingcobra.testing;
+
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyAttributes;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+
+/**
+ * Runs every property with the share of its tries that the build asks for: a tenth in the first tier. The tests of each
+ * module are compiled with this class. A property with a fixed seed keeps its tries, because it expects a certain sample.
+ */
+public final class ShareOfTries implements AroundPropertyHook {
+    private static final int PERCENT = Integer.getInteger("kingcobra.tries.percent", 100);
+    private static final int JQWIK_DEFAULT_TRIES = 1_000;
+
+    @Override
+    public PropagationMode propagateTo() {
+        return PropagationMode.ALL_DESCENDANTS;
+    }
+
+    @Override
+    public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
+        PropertyAttributes attributes = context.attributes();
+        if (PERCENT != 100 && attributes.seed().isEmpty()) {
+            int tries = attributes.tries().orElse(JQWIK_DEFAULT_TRIES);
+            attributes.setTries(Math.max(1, tries * PERCENT / 100));
+        }
+        return property.execute();
+    }
+}
