@@ -138,6 +138,7 @@ final class FormatSamples {
                 new LogRecord.Stopped(vote(SignedKind.STOP)),
                 new LogRecord.Led(SLOT.at(0)),
                 new LogRecord.Entered(SLOT.at(0)),
+                new LogRecord.Executed(SLOT.sequence(), Digest.ZERO, BATCH.digest()),
                 new LogRecord.Decided(DECISION, BATCH));
     }
 

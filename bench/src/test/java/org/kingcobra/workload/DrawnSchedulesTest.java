@@ -34,6 +34,8 @@ import org.kingcobra.sim.workload.Workloads;
 class DrawnSchedulesTest {
     private static final Set<Mark> BY_AUTHORITY =
             EnumSet.of(Mark.GREW_AND_SHRANK, Mark.CONVICTED_REPLICA_REPLACED, Mark.REPLACEMENT_WITHDRAWN);
+    private static final Set<Mark> BY_UPGRADE = EnumSet.of(
+            Mark.VERSION_SWITCHED, Mark.VERSION_ORDERED, Mark.RELEASE_ROLLED_BACK, Mark.STOPPED_WITHOUT_VERSION);
     private static final int RARE_WITHIN = 5_000;
 
     @Test
@@ -105,9 +107,11 @@ class DrawnSchedulesTest {
         assertEquals(EnumSet.allOf(FaultKind.class), kinds);
         assertEquals(EnumSet.allOf(Behaviour.class), behaviours);
         Marks reconfigured = reconfigure(schedules);
+        Marks upgraded = upgrade(schedules);
         for (Mark mark : Mark.values()) {
-            boolean needsAuthority = BY_AUTHORITY.contains(mark);
-            assertTrue((needsAuthority ? reconfigured : reached).count(mark) > 0, () -> "never reached: " + mark);
+            Marks special = BY_AUTHORITY.contains(mark) ? reconfigured : upgraded;
+            boolean isSpecial = BY_AUTHORITY.contains(mark) || BY_UPGRADE.contains(mark);
+            assertTrue((isSpecial ? special : reached).count(mark) > 0, () -> "never reached: " + mark);
         }
         Collections.sort(faults);
         assertTrue(faults.get(schedules / 2) >= 10, "median faults " + faults.get(schedules / 2));
@@ -130,6 +134,19 @@ class DrawnSchedulesTest {
                     Simulation.reconfiguring(Simulation.generate(seed, 8), 4).toString();
             SimReport report = Simulation.run(Scenario.parse(replay));
             assertEquals(List.of(), report.violations(), replay);
+            report.marks().counts().keySet().forEach(reached::reach);
+        }
+        return reached;
+    }
+
+    /** Replicas run mixed versions of their services. At least 20 schedules run, and more until every mark is reached. */
+    private static Marks upgrade(int schedules) {
+        Marks reached = new Marks();
+        for (long seed = 0;
+                seed < 20 || (seed < schedules && BY_UPGRADE.stream().anyMatch(mark -> reached.count(mark) == 0));
+                seed++) {
+            SimReport report = Simulation.run(Simulation.generate(seed, 4, "upgrade"));
+            assertEquals(List.of(), report.violations(), report.scenario()::toString);
             report.marks().counts().keySet().forEach(reached::reach);
         }
         return reached;

@@ -53,6 +53,7 @@ public record GroupStatus(List<SeatStatus> replicas) {
      * @param linkedPeers how many other replicas it has a link to
      * @param formatVersion the newest format that it speaks
      * @param certificateExpiry when its TLS certificate expires
+     * @param services its mounts and their versions, by ascending tag; empty until it has started
      */
     public record SelfReport(
             long sequence,
@@ -60,7 +61,12 @@ public record GroupStatus(List<SeatStatus> replicas) {
             int leader,
             int linkedPeers,
             int formatVersion,
-            Instant certificateExpiry) {}
+            Instant certificateExpiry,
+            List<ServiceStatus> services) {
+        public SelfReport {
+            services = List.copyOf(services);
+        }
+    }
 
     public GroupStatus {
         replicas = List.copyOf(replicas);

@@ -17,7 +17,7 @@ public enum HostStatus implements Status {
     CONFLICT(3),
     /** The operation was executed, with effect or without, but its result is no longer kept. */
     RESULT_FORGOTTEN(11),
-    /** No service is mounted under this tag. */
+    /** No service is in force under this tag. A service that is being added is unknown until the group has switched to it. */
     UNKNOWN_SERVICE(5),
     /** The service cannot decode the payload; the result says what was expected. */
     MALFORMED_COMMAND(6),
@@ -51,6 +51,8 @@ public enum HostStatus implements Status {
     RECONFIGURATION_REFUSED(19),
     /** The group does not serve this client: ask its authority for a permit. */
     CLIENT_NOT_PERMITTED(20),
+    /** The service cannot switch to this version; the result says why. */
+    UPGRADE_REFUSED(25),
     /** The approval was recorded. The command takes effect when more keys of the authority send it; the result says how many. */
     APPROVAL_RECORDED(30),
     /** The authority's command names another configuration than the newest; the result says which that is. */

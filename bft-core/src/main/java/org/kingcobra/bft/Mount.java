@@ -15,23 +15,56 @@ import org.kingcobra.bft.state.StateSpace;
  * @param tag what its commands carry, from {@link #FIRST_TAG}; unique in a group
  * @param name lower-case, unique in a group, part of the state root
  * @param factory makes the service with its collections in the given space
- * @param configuration what a tool needs to make the service again; a group's folder records it. May be empty
+ * @param configuration what a tool needs to make the service again. The group records its digest, so it never changes. May be empty
+ * @param oldestVersion the oldest version of the service that this code can run, from {@link #FIRST_VERSION}
+ * @param newestVersion the newest one; see {@link #withVersions}
  */
-public record Mount(int tag, String name, Function<StateSpace, Service> factory, ByteString configuration) {
+public record Mount(
+        int tag,
+        String name,
+        Function<StateSpace, Service> factory,
+        ByteString configuration,
+        int oldestVersion,
+        int newestVersion) {
     /** Tags below are the host's own. */
     public static final int FIRST_TAG = 1;
 
     /** The tag of a {@link StateMachine} that is a group's only service. */
     public static final int STATE_MACHINE_TAG = FIRST_TAG;
 
+    /** The version of a mount that names none. */
+    public static final int FIRST_VERSION = 1;
+
     public Mount {
         checkArgument(tag >= FIRST_TAG, "expected a tag of at least %s for %s, got %s", FIRST_TAG, name, tag);
         checkArgument(name.matches("[a-z][a-z0-9-]*"), "expected a lower-case name, got '%s'", name);
+        checkArgument(
+                oldestVersion >= FIRST_VERSION && newestVersion >= oldestVersion,
+                "expected ascending versions from 1 for %s, got %s to %s",
+                name,
+                oldestVersion,
+                newestVersion);
+    }
+
+    /** A service of the first version. */
+    public Mount(int tag, String name, Function<StateSpace, Service> factory, ByteString configuration) {
+        this(tag, name, factory, configuration, FIRST_VERSION, FIRST_VERSION);
     }
 
     /** Without a recorded configuration. */
     public Mount(int tag, String name, Function<StateSpace, Service> factory) {
         this(tag, name, factory, ByteString.EMPTY);
+    }
+
+    /**
+     * The same service, whose code can run every version from {@code oldest} to {@code newest}. The group switches to a
+     * newer version at one sequence, when all voters can run it. Until then the code must behave exactly as the version in
+     * force does, which {@link StateSpace#version()} names. See docs/how-to/upgrade.md.
+     *
+     * @throws IllegalArgumentException unless 1 &lt;= oldest &lt;= newest
+     */
+    public Mount withVersions(int oldest, int newest) {
+        return new Mount(tag, name, factory, configuration, oldest, newest);
     }
 
     /** A state machine as a group's only service. */
@@ -42,15 +75,27 @@ public record Mount(int tag, String name, Function<StateSpace, Service> factory,
     /** Lets a state machine take part as a service; its state is one page. */
     private static final class StateMachineService implements Service {
         private final StateMachine machine;
+        private final StateSpace space;
+        private int version;
 
         StateMachineService(StateMachine machine, StateSpace space) {
             this.machine = machine;
-            space.whole("state", machine::snapshot, machine::restore);
+            this.space = space;
+            space.whole(
+                    "state", () -> machine().snapshot(), snapshot -> machine().restore(snapshot));
+        }
+
+        private StateMachine machine() {
+            if (version != space.version()) {
+                version = space.version();
+                machine.setVersion(version);
+            }
+            return machine;
         }
 
         @Override
         public Reply apply(Ordered command, Context context) {
-            Reply reply = machine.apply(command);
+            Reply reply = machine().apply(command);
             boolean isTold = !reply.effective() || reply.result().size() <= Limits.RESULT_BYTES_MAX;
             // what a state machine has done stands, whether or not its answer can be told
             return isTold ? reply : Reply.ended(HostStatus.RESULT_TOO_LARGE, ByteString.EMPTY);
@@ -58,7 +103,7 @@ public record Mount(int tag, String name, Function<StateSpace, Service> factory,
 
         @Override
         public Reply read(ByteString query) {
-            return machine.read(query);
+            return machine().read(query);
         }
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,6 +30,9 @@ public interface ReplicaGroup extends AutoCloseable {
 
     /** The replica's own view of itself, between two batches. */
     ReplicaStatus status(int replica);
+
+    /** The versions of the replica's services, by ascending tag. */
+    List<ServiceStatus> services(int replica);
 
     /** The health and the counters of one replica. Engine {@code bftsmart} throws {@link IllegalStateException}. */
     ReplicaMetrics metrics(int replica);
@@ -64,6 +68,13 @@ public interface ReplicaGroup extends AutoCloseable {
      * @throws GroupStoppedException if the whole group has stopped: close it, and start it again from its folder
      */
     void restart(int replica);
+
+    /**
+     * As {@link #restart(int)}, with another release of the services: one step of a rolling upgrade. Later restarts keep these mounts.
+     *
+     * @throws GroupStartException if they lack a version in force, or answer the replica's log differently
+     */
+    void restart(int replica, Mount... mounts);
 
     /**
      * Starts the replica to which the authority has given a seat, and stops the seat's last holder. It catches up by itself.

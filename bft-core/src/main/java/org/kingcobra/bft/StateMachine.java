@@ -32,4 +32,10 @@ public interface StateMachine {
 
     /** Replaces the state by one that {@link #snapshot()} gave. */
     void restore(ByteString snapshot);
+
+    /**
+     * Names the {@link Mount#withVersions version in force}, before the first call of any other method under that version.
+     * Keep it in a field, and change nothing else: replicas make this call at different moments.
+     */
+    default void setVersion(int version) {}
 }

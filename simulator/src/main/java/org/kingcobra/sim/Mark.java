@@ -24,6 +24,14 @@ public enum Mark {
     RESTARTED_WITHOUT_DISK,
     /** A replica restarted with a newer format version. */
     UPGRADED,
+    /** A service switched to a new version, which all voters may have announced. */
+    VERSION_SWITCHED,
+    /** The authority ordered that while a correct voter had the old release. */
+    VERSION_ORDERED,
+    /** A replica got the old release of the services back. */
+    RELEASE_ROLLED_BACK,
+    /** A replica stopped because it lacked a version in force. */
+    STOPPED_WITHOUT_VERSION,
     /** By a leader as soon as it started again, since it had led before. */
     STEPPED_DOWN,
     /** By a replica that had stood still while its disk took nothing more. */

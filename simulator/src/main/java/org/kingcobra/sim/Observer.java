@@ -81,6 +81,9 @@ public interface Observer {
     /** A replica learns that it has diverged from a quorum. */
     default void diverged(long atMicros, int seat, long sequence) {}
 
+    /** A replica has stopped, or not started, because its release lacks a version in force. */
+    default void lackedVersion(long atMicros, int seat) {}
+
     /** What a replica keeps in memory, now and then. */
     default void held(long atMicros, int seat, ResourceUsage usage) {}
 

@@ -62,7 +62,9 @@ final class Parties {
             clients.add(client("client " + (shape.replicas() + number), shape.workload(), random));
         }
         int spares = shape.deployment().spareSeats();
-        authority = spares == 0 ? Optional.empty() : Optional.of(keys.identity("authority"));
+        authority = spares == 0 && !shape.workload().isUpgraded()
+                ? Optional.empty()
+                : Optional.of(keys.identity("authority"));
         replicas.forEach(replica -> replicaKeys.add(replica.id()));
         genesis = new Genesis(
                 Digest.hasher().add(seed).digest().bytes(),

@@ -1,13 +1,16 @@
 package org.kingcobra.sim;
 
+import com.google.common.base.Throwables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -115,8 +118,25 @@ final class SimGroup {
         } catch (BrokenInvariantError bug) {
             stop(seat, replica, String.valueOf(bug.getMessage()));
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-            stop(seat, replica, bug.toString());
+            if (Throwables.getRootCause(bug) instanceof UnfitServicesException unfit) {
+                stopUnfit(seat, replica, unfit);
+            } else {
+                stop(seat, replica, bug.toString());
+            }
         }
+    }
+
+    /** An old release may lack a version. Any other misfit shows services that are not deterministic. */
+    private void stopUnfit(int seat, SimReplica replica, UnfitServicesException unfit) {
+        if (isUpgraded() && unfit.lacksVersion() && !machines.isUpgraded(seat)) {
+            log.tell(observer -> observer.lackedVersion(nowMicros(), seat));
+        } else if (!isByzantine(seat)) {
+            violate(new Violation("I1", nowMicros(), seat, replica.executed(), "it stops: " + unfit.getMessage()));
+        }
+        if (replica == replicas.get(seat)) {
+            crash(seat);
+        }
+        replica.crash();
     }
 
     private void stop(int seat, SimReplica replica, String bug) {
@@ -334,9 +354,20 @@ final class SimGroup {
         return shape.replicas();
     }
 
-    ReplicaHost newHost() {
-        return new ReplicaHost(
-                parties.genesis(), parties.envelopes(), session.mounts(), parties.rules(), parties.keys());
+    /** The release that is installed at a seat. */
+    List<Mount> mounts(int seat) {
+        return isUpgraded() && !machines.isUpgraded(seat) ? session.earlierMounts() : session.mounts();
+    }
+
+    boolean isUpgraded() {
+        return shape.workload().isUpgraded();
+    }
+
+    ReplicaHost newHost(List<Mount> mounts) {
+        return isUpgraded()
+                ? ReplicaHost.upgradable(
+                        parties.genesis(), parties.envelopes(), mounts, parties.rules(), parties.keys())
+                : new ReplicaHost(parties.genesis(), parties.envelopes(), mounts, parties.rules(), parties.keys());
     }
 
     boolean isReplica(int node) {

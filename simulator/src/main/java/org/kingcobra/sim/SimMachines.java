@@ -15,12 +15,22 @@ final class SimMachines {
     private final SimGroup group;
     private final ShellHints hints;
     private final BitSet off = new BitSet();
+    private final BitSet upgraded = new BitSet();
     private final Map<Integer, Map<Integer, SeatHolder>> tables = new TreeMap<>();
 
     SimMachines(SimGroup group) {
         this.group = group;
         this.hints = new ShellHints(group);
         off.set(group.parties().genesis().size().n(), group.seats());
+    }
+
+    /** Whether the seat's next start runs the newest release of the services. */
+    boolean isUpgraded(int seat) {
+        return upgraded.get(seat);
+    }
+
+    void setUpgraded(int seat, boolean isSo) {
+        upgraded.set(seat, isSo);
     }
 
     boolean isOn(int seat) {

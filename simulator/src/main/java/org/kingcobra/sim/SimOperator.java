@@ -28,7 +28,7 @@ import org.kingcobra.sim.kernel.RandomStream;
  * The authority of a simulated group. It adds all spare seats, then removes as many drawn ones. In between it moves
  * and replaces replicas. It also replaces a replica that evidence convicts.
  */
-final class SimOperator implements Observer {
+final class SimOperator implements Observer, OperatorScript {
     private static final int LOOKS_PER_TIMEOUT = 20;
     private static final int LOOKS_PER_REPEAT = 5;
 
@@ -67,16 +67,16 @@ final class SimOperator implements Observer {
         group.after(random.exponential(1 + healAtMicros / 8), this::look);
     }
 
-    /** What it waits for; empty when the script is done. */
-    Optional<String> awaited() {
+    @Override
+    public Optional<String> awaited() {
         return isLooking
                 ? Optional.of(
                         steps.isEmpty() ? "its next change" : steps.element().what())
                 : Optional.empty();
     }
 
-    /** When a step last ended. */
-    long progressMicros() {
+    @Override
+    public long progressMicros() {
         return progressMicros;
     }
 

@@ -1,9 +1,11 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -78,11 +80,12 @@ final class SimReplica {
                         group.parties().keys()),
                 seat,
                 group.parties().replica(seat));
+        List<Mount> mounts = group.mounts(seat);
         return new ReplicaConfig(
                 replica,
                 group.settings(),
                 TRANSFER,
-                group::newHost,
+                () -> group.newHost(mounts),
                 host -> new ToldVerdicts(new HostValidation(group.parties().envelopes(), host), this::judged));
     }
 

@@ -130,7 +130,7 @@ final class SimReplicaIo implements ReplicaIo {
                 .sign(operation, operation, List.of(new RequestedOperation(HostCommands.TAG, command)));
         if (isAlive()) {
             group.broadcast(seat, new SimMessage.Request(envelope));
-            if (group.deployment().spareSeats() > 0) {
+            if (group.deployment().spareSeats() > 0 || group.isUpgraded()) {
                 replica.submitOwn(envelope);
             }
         }

@@ -128,20 +128,30 @@ public final class Simulation {
             group.observe(operator);
             operator.start(scenario.healAtMicros());
         }
+        List<OperatorScript> scripts = new ArrayList<>(List.of(operator));
+        Optional<SimUpgrade> upgrade = workload.isUpgraded() ? Optional.of(new SimUpgrade(group)) : Optional.empty();
+        upgrade.ifPresent(script -> {
+            group.observe(script);
+            script.start(scenario.healAtMicros());
+            scripts.add(0, script);
+        });
         group.start();
         group.settle(scenario.healAtMicros());
         injector.heal();
         group.wantMore();
         long deadline = deadlineMicros(scenario);
         group.runOn(deadline);
-        if (group.isDone() && operator.awaited().isPresent()) {
-            deadline = reconfigure(group, operator, scenario);
+        for (OperatorScript script : scripts) {
+            if (group.isDone() && script.awaited().isPresent()) {
+                deadline = finish(group, script, scenario);
+            }
         }
         converge(group, deadline);
         if (group.isDone() && !hasConverged(group)) {
             group.violate(new Violation("I9", group.nowMicros(), Violation.NOWHERE, 0, standing(group)));
         }
         checks.end();
+        upgrade.ifPresent(SimUpgrade::end);
         for (int seat = 0; seat < group.seats(); seat++) {
             if (group.replica(seat).isSeatedAnew()) {
                 group.reach(Mark.MEMBERSHIP_CHANGED);
@@ -176,7 +186,7 @@ public final class Simulation {
     }
 
     /** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */
-    private static long reconfigure(SimGroup group, SimOperator operator, Scenario scenario) {
+    private static long finish(SimGroup group, OperatorScript operator, Scenario scenario) {
         long boundMicros = deadlineMicros(scenario) - scenario.healAtMicros();
         while (operator.awaited().isPresent()
                 && group.nowMicros() < Math.max(scenario.healAtMicros(), operator.progressMicros()) + boundMicros) {

@@ -104,6 +104,11 @@ public final class ProcessGroup implements AutoCloseable {
     }
 
     public void start(int id) {
+        start(id, services);
+    }
+
+    /** Starts a replica with another release of the services. */
+    void start(int id, Class<? extends Supplier<List<Mount>>> release) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -114,9 +119,8 @@ public final class ProcessGroup implements AutoCloseable {
                 "-Xmx2g", "-Djava.io.tmpdir=" + folder.path())); // A killed JVM leaves its native libraries there.
         command.addAll(Splitter.on(' ').omitEmptyStrings().splitToList(System.getProperty(JAVA_OPTIONS, "")));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "org.kingcobra.cli.KingCobra", "replica"));
-        command.addAll(
-                List.of("--config", folder.path().resolve(GroupConfig.FILE_NAME).toString(), "--id", "" + id));
-        command.addAll(List.of("--data", data(id).toString(), "--service", services.getName()));
+        command.addAll(List.of("--config", groupFile().toString(), "--id", "" + id));
+        command.addAll(List.of("--data", data(id).toString(), "--service", release.getName()));
         command.addAll(List.of("--durability", durability.name()));
         starts[id]++;
         processes.put(id, launch(id, command));
@@ -181,6 +185,19 @@ public final class ProcessGroup implements AutoCloseable {
             new TemporaryFolder(trash()).close();
         }
         return isUsed;
+    }
+
+    Path groupFile() {
+        return folder.path().resolve(GroupConfig.FILE_NAME);
+    }
+
+    /** Waits until a replica ends by itself, and returns its output. */
+    List<String> awaitExit(int id) {
+        process(id)
+                .onExit()
+                .orTimeout(LEVEL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        return logLines(id);
     }
 
     private Path trash() {
@@ -249,7 +266,7 @@ public final class ProcessGroup implements AutoCloseable {
         return Collections.frequency(logLines(id), "replica " + id + " is ready") >= starts[id];
     }
 
-    private List<String> logLines(int id) {
+    List<String> logLines(int id) {
         try {
             return Files.readAllLines(log(id));
         } catch (IOException e) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,10 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
@@ -41,13 +44,16 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "reconfigure",
-        description = "Changes the replicas, the permitted clients or the authority of a running group.",
+        description =
+                "Changes the replicas, the permitted clients, a service version or the authority of a running group.",
         subcommands = HelpCommand.class,
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class ReconfigureCommand implements Callable<Integer> {
     private static final String KEY = "a public key in hexadecimal, or the name of a key";
+
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     enum Served {
         OPEN,
@@ -175,6 +181,39 @@ final class ReconfigureCommand implements Callable<Integer> {
     int revoke(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
         ClientId client = publicKey(key);
         return perform(authority -> authority.revoke(client));
+    }
+
+    @Command(
+            name = "upgrade",
+            description = "Switches a service to a version that a quorum runs. Replicas that lack the version stop.")
+    int upgrade(
+            @Parameters(paramLabel = "SERVICE", description = "its name, as status shows it, or its tag")
+                    String service,
+            @Parameters(paramLabel = "VERSION") int version)
+            throws UsageException {
+        int tag = tagOf(service);
+        return perform(authority -> authority.upgrade(tag, version));
+    }
+
+    /** A name counts if f+1 replicas report it under one tag, so that no faulty replica redirects the order. */
+    private int tagOf(String service) throws UsageException {
+        if (service.matches("[0-9]{1,9}")) {
+            return Integer.parseInt(service);
+        }
+        GroupStatus status = Clients.status(group.load(), STATUS_TIMEOUT);
+        List<Integer> tags = status.replicas().stream()
+                .flatMap(seat -> seat.report().stream())
+                .flatMap(report -> report.services().stream()
+                        .filter(each -> each.name().equals(service))
+                        .limit(1))
+                .map(ServiceStatus::tag)
+                .toList();
+        return tags.stream()
+                .filter(tag -> Collections.frequency(tags, tag) >= status.size().oneCorrect())
+                .findFirst()
+                .orElseThrow(() -> new UsageException(
+                        SafeText.line("expected a service that " + status.size().oneCorrect()
+                                + " running replicas mount, got '" + service + "': see kingcobra status")));
     }
 
     private static String describe(Configuration configuration) {

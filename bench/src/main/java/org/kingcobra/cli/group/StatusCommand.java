@@ -63,6 +63,7 @@ final class StatusCommand implements Callable<Integer> {
                     state,
                     seat.report().map(StatusCommand::details).orElse(seat.problem())));
         }
+        out.print(ServiceLines.of(status));
         long ready = status.replicas().stream()
                 .filter(seat -> seat.condition() == GroupStatus.Condition.READY)
                 .count();

@@ -150,6 +150,15 @@ public final class GroupAuthority {
         order(AuthorityCommands.revoke(key));
     }
 
+    /**
+     * Puts a version of a service in force although some voters have not announced it (docs/how-to/upgrade.md). Those voters
+     * stop, and count against f until they are upgraded. Refused with {@link HostStatus#UPGRADE_REFUSED} unless a quorum
+     * has announced the version.
+     */
+    public void upgrade(int tag, int version) {
+        order(AuthorityCommands.upgrade(tag, version));
+    }
+
     /** Waits until the seat's holder has caught up and votes. */
     public Configuration awaitVoting(int seat) {
         return poll(

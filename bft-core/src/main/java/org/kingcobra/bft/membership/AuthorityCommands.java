@@ -7,6 +7,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.SeatingProto;
+import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 
@@ -98,6 +99,12 @@ public final class AuthorityCommands {
 
     public static Command revoke(ClientId client) {
         return new Command(AuthorityCommandProto.newBuilder().setRevoke(client.key()));
+    }
+
+    /** Orders a service to switch to a version that a quorum has announced. */
+    public static Command upgrade(int tag, int version) {
+        return new Command(AuthorityCommandProto.newBuilder()
+                .setUpgrade(UpgradeProto.newBuilder().setTag(tag).setVersion(version)));
     }
 
     /** Asks for the {@link Seating}. Any client may. */

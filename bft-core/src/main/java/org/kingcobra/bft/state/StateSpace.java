@@ -1,10 +1,12 @@
 package org.kingcobra.bft.state;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +24,29 @@ public final class StateSpace {
     private final String name;
     private final Journal journal;
     private final TreeMap<String, ReplicatedCollection> collections = new TreeMap<>();
+    /** Collections that the group has not recorded, with their contents as they were declared. */
+    private final TreeMap<String, Initial> unrecorded = new TreeMap<>();
+
     private boolean isJournaled = true;
+    private boolean isSealed;
+    private int version;
+
+    private record Initial(int pages, Digest root) {}
 
     public StateSpace(String name, Journal journal) {
         this.name = name;
         this.journal = journal;
+    }
+
+    /**
+     * The version of this service that is in force, from 1. It changes between two batches, at the same sequence on every
+     * replica. Commands, reads, events and {@code onTime} all see it.
+     *
+     * @throws IllegalStateException in the mount's factory, which runs before the version is known
+     */
+    public int version() {
+        checkState(version > 0, "%s has no version in force yet: ask in a command or a read, not in the factory", name);
+        return version;
     }
 
     /** A sorted map of immutable values. */
@@ -51,6 +71,11 @@ public final class StateSpace {
 
     /** A collection of the service's own making. */
     public <C extends ReplicatedCollection> C add(String collection, C contents) {
+        checkState(
+                !isSealed,
+                "expected %s to declare the collection %s in its mount's factory, not in a command",
+                name,
+                collection);
         checkArgument(!collections.containsKey(collection), "%s already has a collection %s", name, collection);
         checkArgument(collections.size() < SpaceRoots.COLLECTIONS_MAX, "%s has too many collections", name);
         collections.put(collection, contents);
@@ -82,6 +107,43 @@ public final class StateSpace {
         return name;
     }
 
+    /** For the host: ends the declarations, and returns the names of all collections in ascending order. */
+    public List<String> seal() {
+        isSealed = true;
+        return List.copyOf(collections.keySet());
+    }
+
+    /**
+     * For the host: puts a version in force. A collection that is not recorded is part of the state only while it differs
+     * from what was declared. So code that has gained a collection has the same state as code that lacks it.
+     *
+     * @param recorded the collections that every replica has. Once a command has run, later calls name at least the same
+     */
+    public void enter(int newVersion, Collection<String> recorded) {
+        version = newVersion;
+        collections.forEach((collection, contents) -> {
+            if (!recorded.contains(collection)) {
+                unrecorded.computeIfAbsent(
+                        collection, unused -> new Initial(contents.pages().size(), contents.root()));
+            }
+        });
+        recorded.forEach(unrecorded::remove);
+    }
+
+    private Map<String, ReplicatedCollection> inState() {
+        return unrecorded.isEmpty()
+                ? collections
+                : Maps.filterEntries(collections, entry -> !isUnused(entry.getKey(), entry.getValue()));
+    }
+
+    /** The pages are counted first, so that a large collection is not digested for this. */
+    private boolean isUnused(String collection, ReplicatedCollection contents) {
+        Initial initial = unrecorded.get(collection);
+        return initial != null
+                && contents.pages().size() == initial.pages()
+                && contents.root().equals(initial.root());
+    }
+
     /** The root of each collection, by name; brings what changed up to date. */
     public SpaceRoots roots() {
         return new SpaceRoots(rootByName());
@@ -93,13 +155,13 @@ public final class StateSpace {
     }
 
     private Map<String, Digest> rootByName() {
-        return Maps.transformValues(collections, ReplicatedCollection::root);
+        return Maps.transformValues(inState(), ReplicatedCollection::root);
     }
 
     /** Adds the contents of all collections as they are now. */
     public void addTo(FrozenState state) {
         state.beginSpace(name);
-        collections.forEach(state::add);
+        inState().forEach(state::add);
     }
 
     /**
@@ -111,7 +173,12 @@ public final class StateSpace {
         List<String> found = summary.getCollectionsList().stream()
                 .map(CollectionSummary::getName)
                 .toList();
-        if (!summary.getName().equals(name) || !found.equals(List.copyOf(collections.keySet()))) {
+        List<String> expected = collections.keySet().stream()
+                .filter(collection -> found.contains(collection)
+                        || !unrecorded.containsKey(collection)
+                        || !isUnused(collection, Objects.requireNonNull(collections.get(collection))))
+                .toList();
+        if (!summary.getName().equals(name) || !found.equals(expected)) {
             throw new MalformedStateException("expected the collections " + collections.keySet() + " of " + name
                     + ", got " + found + " of " + summary.getName());
         }

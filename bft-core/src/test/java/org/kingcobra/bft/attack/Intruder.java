@@ -27,7 +27,6 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.internal.net.TlsCredential;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
-import org.kingcobra.bft.internal.runtime.Chronicle;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
@@ -89,18 +88,12 @@ final class Intruder implements Closeable {
         SSLSocket tls = (SSLSocket) context(credential).getSocketFactory().createSocket(tcp, null, tcp.getPort(), true);
         tls.setEnabledProtocols(new String[] {protocol});
         socket = tls;
-        Digest services = Digest.hasher()
-                .add(Chronicle.TAG)
-                .addSized(ByteString.copyFromUtf8(Chronicle.MOUNT.name()))
-                .addSized(Chronicle.MOUNT.configuration())
-                .digest();
         send(
                 FrameKind.HELLO,
                 LinkHello.newBuilder()
                         .setOldestFormat(1)
                         .setNewestFormat(1)
                         .setLane(lane)
-                        .setServices(services.bytes())
                         .build()
                         .toByteString());
         Optional<ByteString> answer = receive(FrameKind.HELLO);

@@ -153,12 +153,12 @@ final class DiskBounds implements Check {
         expect(atMicros, seat, use, allowed(disk, here, behind));
     }
 
-    /** One Decided a sequence, one Wrote and one Accepted of it in each regency, three of the regency, and what opens a segment. */
+    /** One Decided and one Executed a sequence, one Wrote and one Accepted of it in each regency, three of the regency, and what opens a segment. */
     private DiskUse allowed(SimDisk disk, Seat here, long behind) {
         long sequences = here.stable + facts.openMax() - behind;
         long checkpoints = sequences / facts.settings().checkpointInterval() + 1;
         long openings = checkpoints + here.starts + disk.failures();
-        long records = sequences * (2 * here.regencies() + 1) + 3 * here.regencies() + openings;
+        long records = sequences * (2 * here.regencies() + 2) + 3 * here.regencies() + openings;
         long logged = records * (disk.largestWrite("log-") + disk.largestWrite("marks-"));
         long snapshot = disk.largestFile("snapshot-") + 2L * disk.largestFile("pages-");
         long segments = openings + logged / Facts.SEGMENT_BYTES;

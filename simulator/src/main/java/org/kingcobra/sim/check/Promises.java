@@ -270,6 +270,11 @@ final class Promises implements Check {
         }
 
         @Override
+        public Boolean executed(LogRecord.Executed entry) {
+            return true; // no promise
+        }
+
+        @Override
         public Boolean decided(LogRecord.Decided entry) {
             return decided.add(entry.decision().sequence());
         }

@@ -13,6 +13,11 @@ public interface Session {
     /** The services; every incarnation of every replica makes its own from these. */
     List<Mount> mounts();
 
+    /** The release before {@link #mounts}, for a workload that {@link Workload#isUpgraded is upgraded}. */
+    default List<Mount> earlierMounts() {
+        return mounts();
+    }
+
     /**
      * Who asks, honestly.
      *

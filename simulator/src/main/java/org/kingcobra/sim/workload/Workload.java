@@ -25,6 +25,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether the replicas begin with {@link Session#earlierMounts}, and an operator upgrades them during the run. */
+    default boolean isUpgraded() {
+        return false;
+    }
+
     /** The same with more or less to do; a workload that needs certain clients may give itself more of them. */
     Workload sized(Size size);
 

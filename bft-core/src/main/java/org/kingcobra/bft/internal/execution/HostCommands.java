@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,6 +13,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ClockReading;
@@ -37,6 +39,7 @@ public final class HostCommands {
     private final BiFunction<Integer, ByteString, Reply> reader;
     private final BitSet readThisBatch = new BitSet();
     private final Set<ClientId> endorsedThisBatch = new TreeSet<>();
+    private final Set<ClientId> announcedThisBatch = new TreeSet<>();
 
     HostCommands(
             SignatureCheck signatures,
@@ -78,7 +81,16 @@ public final class HostCommands {
         return HostCommand.newBuilder().setEndorse(signature).build().toByteString();
     }
 
+    /** What a replica submits to announce the services that its code can run (rule 19). */
+    static ByteString announce(List<ServiceRange> services) {
+        return HostCommand.newBuilder()
+                .setAnnounce(ServiceRange.encodeAll(services))
+                .build()
+                .toByteString();
+    }
+
     void beginBatch() {
+        announcedThisBatch.clear();
         endorsedThisBatch.clear();
         readThisBatch.clear();
     }
@@ -101,6 +113,7 @@ public final class HostCommands {
                             : Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "expected one endorsement a batch");
                 case SEATING -> metered(state.configurations.seating(command.sequence()));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
+                case ANNOUNCE -> announce(command, decoded.getAnnounce());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
         } catch (InvalidProtocolBufferException e) {
@@ -124,6 +137,9 @@ public final class HostCommands {
             case CLIENT_POLICY -> state.permitted.serve(command.getClientPolicy(), services);
             case PERMIT -> state.permitted.edit(ordered, command.getPermit(), /* permits= */ true);
             case REVOKE -> state.permitted.edit(ordered, command.getRevoke(), /* permits= */ false);
+            case UPGRADE ->
+                state.versions.order(
+                        command.getUpgrade().getTag(), command.getUpgrade().getVersion(), ordered.sequence());
             case RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
         };
     }
@@ -142,6 +158,18 @@ public final class HostCommands {
     private Reply metered(ByteString result) {
         state.space.work().spend(result.size());
         return Reply.done(result);
+    }
+
+    /** As with clock readings, only the latest operation counts. So no leader can bring back what a replica has retracted. */
+    private Reply announce(Ordered command, AnnouncementProto announcement) {
+        if (state.configurations.chain().newest().seatOf(command.client()) < 0) {
+            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        }
+        boolean isLatest = command.operation().number() >= state.clients.firstFree(command.client());
+        return isLatest && announcedThisBatch.add(command.client())
+                ? state.versions.announce(command.client(), announcement)
+                : Reply.refused(
+                        HostStatus.UPGRADE_REFUSED, "expected the latest operation, and one announcement a batch");
     }
 
     private Reply rejoin(Ordered command, ByteString nonce) {

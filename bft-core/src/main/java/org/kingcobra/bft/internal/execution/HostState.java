@@ -3,11 +3,14 @@ package org.kingcobra.bft.internal.execution;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.wire.AgreedTimeState;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.Configuration;
@@ -32,6 +35,7 @@ final class HostState {
     final Configurations configurations;
     final PermittedClients permitted;
     final Approvals approvals;
+    final ServiceVersions versions;
 
     HostState(Genesis genesis, Journal journal, HostRules rules) {
         space = new StateSpace(NAME, journal);
@@ -45,6 +49,15 @@ final class HostState {
         configurations = new Configurations(genesis, governed, memberships, rules);
         permitted = new PermittedClients(governed, configurations);
         approvals = new Approvals(governed, configurations);
+        versions = new ServiceVersions(space, configurations);
+        space.enter(
+                Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ServiceVersions.COLLECTIONS));
+    }
+
+    /** After a batch: services switch their versions, if the batch has made that possible. */
+    void endBatch(long sequence) {
+        versions.endBatch(sequence, memberships.get().last().configuredAt() == sequence + 1);
+        space.journal().commit();
     }
 
     /** Before a batch: if a configuration begins with it, only its voters' clocks count from now on (rule 12). */

@@ -2,43 +2,129 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.ServiceVersions.InForce;
+import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
-/** The services of one replica, in mount order: ascending tags. Each sees those below it. */
+/**
+ * The services of one replica. Those in force have positions, in mount order: ascending tags. Each sees those below it.
+ * A mount that is not in force takes no part in any command, and has no part in the state.
+ */
 final class MountedServices {
-    private record Mounted(int tag, StateSpace space, Service service) {}
+    private record Mounted(ServiceRange range, StateSpace space, Service service) {}
 
-    private final ImmutableList<Mounted> mounted;
-    private final List<StateSpace> spaces;
+    private final ImmutableSortedMap<Integer, Mounted> all;
+    private final List<ServiceRange> ranges;
+    private List<Mounted> mounted = List.of();
+    private List<StateSpace> spaces = List.of();
+    private Table inForce = Table.NONE;
 
     MountedServices(List<Mount> mounts, Journal journal) {
         List<Mount> ordered = new ArrayList<>(mounts);
         ordered.sort(Comparator.comparingInt(Mount::tag));
-        Set<Integer> tags = new TreeSet<>();
+        TreeMap<Integer, Mounted> byTag = new TreeMap<>();
         Set<String> names = new TreeSet<>(List.of(HostState.NAME));
-        ImmutableList.Builder<Mounted> services = ImmutableList.builder();
         for (Mount mount : ordered) {
-            checkArgument(tags.add(mount.tag()), "two services are mounted under tag %s", mount.tag());
+            checkArgument(!byTag.containsKey(mount.tag()), "two services are mounted under tag %s", mount.tag());
             checkArgument(names.add(mount.name()), "two services are named %s", mount.name());
             StateSpace space = new StateSpace(mount.name(), journal);
-            services.add(new Mounted(mount.tag(), space, mount.factory().apply(space)));
+            Service service = mount.factory().apply(space);
+            byTag.put(mount.tag(), new Mounted(ServiceRange.of(mount, space.seal()), space, service));
         }
-        mounted = services.build();
-        spaces = mounted.stream().map(Mounted::space).toList();
+        all = ImmutableSortedMap.copyOfSorted(byTag);
+        ranges = all.values().stream().map(Mounted::range).toList();
+        checkArgument(
+                ServiceRange.encodeAll(ranges).getSerializedSize() <= ServiceVersions.ANNOUNCEMENT_BYTES_MAX,
+                "expected services whose names and collection names take at most %s bytes in all",
+                ServiceVersions.ANNOUNCEMENT_BYTES_MAX);
     }
 
+    /** All that this replica's code can run, by ascending tag. */
+    List<ServiceRange> ranges() {
+        return ranges;
+    }
+
+    /** The table that was last {@link #follow followed}. */
+    Table inForce() {
+        return inForce;
+    }
+
+    /** Every mount in its newest version. */
+    Table newest() {
+        Table table = Table.NONE;
+        for (ServiceRange range : ranges) {
+            table = table.with(range.at(range.newest(), range.collections()), 1);
+        }
+        return table;
+    }
+
+    /**
+     * Puts the services of a table in force.
+     *
+     * @throws UnfitServicesException if the mounts cannot run one of them
+     */
+    void follow(Table table) {
+        List<Mounted> running = new ArrayList<>();
+        for (InForce wanted : table.byTag().values()) {
+            Mounted own = all.get(wanted.service().tag());
+            if (own == null || !own.range.covers(wanted.service())) {
+                throw new UnfitServicesException(
+                        "the group runs version " + wanted.version() + " of the service "
+                                + wanted.service().name()
+                                + " from batch " + wanted.since() + ", but " + lack(own, wanted.service())
+                                + ". Its files are kept: start it with a release that runs this version",
+                        /* lacksVersion= */ true);
+            }
+            own.space.enter(wanted.version(), wanted.service().collections());
+            running.add(own);
+        }
+        mounted = List.copyOf(running);
+        spaces = mounted.stream().map(Mounted::space).toList();
+        inForce = table;
+    }
+
+    private static String lack(@Nullable Mounted own, ServiceRange wanted) {
+        if (own == null || !own.range.name().equals(wanted.name())) {
+            return "this replica does not mount it under tag " + wanted.tag();
+        } else if (!own.range.isSameService(wanted)) {
+            return "this replica mounts it with another configuration";
+        } else if (wanted.newest() < own.range.oldest() || wanted.newest() > own.range.newest()) {
+            return "this replica runs "
+                    + (own.range.oldest() == own.range.newest()
+                            ? "only version "
+                            : "versions " + own.range.oldest() + " to ")
+                    + own.range.newest();
+        }
+        return "this replica does not declare its collections "
+                + Sets.difference(wanted.collections(), own.range.collections());
+    }
+
+    /** The first mounted service of a class, whether or not it is in force. */
+    <S extends Service> S find(Class<S> type) {
+        return all.values().stream()
+                .map(Mounted::service)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no " + type.getSimpleName() + "  is mounted"));
+    }
+
+    /** How many are in force. */
     int count() {
         return mounted.size();
     }
@@ -59,7 +145,7 @@ final class MountedServices {
     /** Where the service with this tag stands, if one does. */
     OptionalInt position(int tag) {
         for (int i = 0; i < mounted.size(); i++) {
-            if (mounted.get(i).tag == tag) {
+            if (mounted.get(i).range.tag() == tag) {
                 return OptionalInt.of(i);
             }
         }
@@ -73,8 +159,7 @@ final class MountedServices {
                 return i;
             }
         }
-        throw new IllegalStateException("no " + type.getSimpleName() + " is mounted below "
-                + (position < count() ? mounted.get(position).space.name() : "the host"));
+        throw new IllegalStateException("no " + type.getSimpleName() + " is mounted below " + name(position));
     }
 
     /** The first service below a position that knows what clients have at stake. */

@@ -14,12 +14,14 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.BatchExecution.WorkShares;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
+import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -42,7 +44,10 @@ import org.kingcobra.bft.state.WorkMeter;
  */
 public final class ReplicaHost {
     private final Parts parts;
+    private final boolean isPreset;
+
     private long sequence;
+    private long switchedAt = -1;
     private Digest chainHead;
 
     /**
@@ -60,12 +65,33 @@ public final class ReplicaHost {
     /** As the other, with another scheme for the endorsements of configurations. */
     public ReplicaHost(
             Genesis genesis, EnvelopeReader check, List<Mount> mounts, HostRules rules, SignatureCheck signatures) {
+        this(genesis, check, new Release(mounts, /* isPreset= */ true), rules, signatures);
+    }
+
+    /**
+     * A host for a group whose replicas may run different releases. No service is in force until a quorum has announced it
+     * (rule 19), so the state depends on the batches alone. The constructors instead put every mount in force from the first
+     * batch, in its newest version. They are for hosts that all have the same mounts for life.
+     */
+    public static ReplicaHost upgradable(
+            Genesis genesis, EnvelopeReader check, List<Mount> mounts, HostRules rules, SignatureCheck signatures) {
+        return new ReplicaHost(genesis, check, new Release(mounts, /* isPreset= */ false), rules, signatures);
+    }
+
+    private record Release(List<Mount> mounts, boolean isPreset) {}
+
+    private ReplicaHost(
+            Genesis genesis, EnvelopeReader check, Release release, HostRules rules, SignatureCheck signatures) {
         Journal journal = new Journal(rules.pageBytes());
         HostState state = new HostState(genesis, journal, rules);
         HostCommands commands = new HostCommands(signatures, state, rules, this::query);
-        MountedServices services = new MountedServices(mounts, journal);
+        MountedServices services = new MountedServices(release.mounts(), journal);
         parts = new Parts(rules, check, journal, state, commands, services, new ServiceFailure.Log());
         chainHead = genesis.groupId();
+        isPreset = release.isPreset();
+        if (isPreset) {
+            services.follow(services.newest());
+        }
         journal.commit();
     }
 
@@ -126,6 +152,50 @@ public final class ReplicaHost {
         return Optional.of(parts.state.memberships.get().last()).filter(last -> last.firstSequence() > sequence + 1);
     }
 
+    /** Whether the group's services are known. Before that, every command for a service is refused. */
+    public boolean hasServices() {
+        return isPreset || parts.state.versions.table().isRecorded();
+    }
+
+    List<ServiceRange> ranges() {
+        return parts.services.ranges();
+    }
+
+    /** The command by which a replica announces these mounts. */
+    public ByteString announcement() {
+        return HostCommands.announce(parts.services.ranges());
+    }
+
+    /** Whether the group has not recorded these mounts as this replica's, and needs to. */
+    public boolean lacksAnnouncement(ClientId replica) {
+        return (!isPreset || parts.state.versions.table().isRecorded())
+                && !parts.state.versions.hasAnnounced(replica, parts.services.ranges());
+    }
+
+    /** The versions of all mounts, by ascending tag. */
+    public List<ServiceStatus> services() {
+        return parts.services.ranges().stream()
+                .map(own -> parts.state.versions.status(own, parts.services.inForce(), sequence))
+                .toList();
+    }
+
+    /** The services whose version the last batch has changed. */
+    public List<ServiceStatus> switched() {
+        return switchedAt == sequence
+                ? services().stream()
+                        .filter(service -> service.sinceSequence() == sequence + 1)
+                        .toList()
+                : List.of();
+    }
+
+    private void followVersions() {
+        Table table = parts.state.versions.table();
+        if (table.isRecorded() && !table.equals(parts.services.inForce())) {
+            parts.services.follow(table);
+            switchedAt = sequence;
+        }
+    }
+
     /** The old blocks of its services' logs. A {@link #snapshot} holds only their roots. */
     public Archive archive() {
         return parts.journal.archive();
@@ -135,6 +205,7 @@ public final class ReplicaHost {
      * Executes the next batch.
      *
      * @throws org.kingcobra.bft.state.ArchiveException if a command needed a lost file; this host must then be thrown away
+     * @throws UnfitServicesException if the batch puts a version in force that the mounts lack; likewise
      */
     public Execution apply(DecidedBatch batch) {
         return archive().guard(() -> execute(batch));
@@ -151,13 +222,14 @@ public final class ReplicaHost {
         }
         Execution execution = run.end();
         chainHead = execution.chainHead();
+        parts.state.endBatch(sequence);
+        followVersions();
         return execution;
     }
 
     /** The mounted service of this class, to look at between two batches; must not be changed. */
     public <S extends Service> S service(Class<S> type) {
-        MountedServices services = parts.services();
-        return type.cast(services.at(services.below(services.count(), type)));
+        return parts.services.find(type);
     }
 
     /**
@@ -269,17 +341,25 @@ public final class ReplicaHost {
         }
     }
 
-    /** Replaces the state. On failure this host is unusable and must be thrown away. */
+    /**
+     * Replaces the state. On failure this host is unusable and must be thrown away.
+     *
+     * @throws UnfitServicesException if the state has a version in force that the mounts lack
+     */
     public void restore(StateImage image) throws MalformedStateException {
         StateSummary summary = image.readSummary();
-        int expected = 1 + parts.services.count();
-        if (summary.getSpacesCount() != expected
+        if (summary.getSpacesCount() == 0
                 || summary.getSequence() < 0
                 || summary.getChainHead().size() != Digest.BYTES) {
-            throw new MalformedStateException("expected the state of " + expected + " spaces");
+            throw new MalformedStateException("expected a state with a sequence, a chain head and the host's space");
         }
         Iterator<Page> pages = image.pages().iterator();
         parts.state.space.restore(summary.getSpaces(0), pages);
+        followVersions();
+        int expected = 1 + parts.services.count();
+        if (summary.getSpacesCount() != expected) {
+            throw new MalformedStateException("expected the state of " + expected + " spaces");
+        }
         for (int i = 1; i < expected; i++) {
             parts.services.spaces().get(i - 1).restore(summary.getSpaces(i), pages);
         }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +15,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
@@ -113,6 +115,31 @@ public final class ServiceHarness {
     /** Brings agreed time to a later moment by an ordered clock reading. */
     public Reply advanceTo(long epochMicros) {
         return execute(REPLICA, HostCommands.TAG, HostCommands.clockReading(epochMicros));
+    }
+
+    /**
+     * Puts a version of a service in force, by an ordered announcement. A harness begins with the newest versions. To test an
+     * upgrade, call this with an older version before the first command, and with a newer one later.
+     *
+     * @throws IllegalArgumentException if the mount lacks the version, or an earlier call has named a newer one
+     */
+    public void switchTo(int tag, int version) {
+        List<ServiceRange> ranges = host.ranges().stream()
+                .map(own -> own.upTo(own.tag() == tag ? version : versionInForce(own.tag())))
+                .toList();
+        execute(REPLICA, HostCommands.TAG, HostCommands.announce(ranges)).orThrow();
+        checkArgument(
+                versionInForce(tag) == version,
+                "expected a later version of a mounted service, got version %s of tag %s",
+                version,
+                tag);
+    }
+
+    private int versionInForce(int tag) {
+        return host.services().stream()
+                .filter(service -> service.tag() == tag)
+                .mapToInt(ServiceStatus::versionInForce)
+                .sum();
     }
 
     /** The mounted service of this class, to look at. */

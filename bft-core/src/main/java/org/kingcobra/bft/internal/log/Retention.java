@@ -29,6 +29,11 @@ final class Retention implements LogRecord.Cases<Retention.Need> {
     }
 
     @Override
+    public Need executed(LogRecord.Executed entry) {
+        return until(entry.sequence());
+    }
+
+    @Override
     public Need stopped(LogRecord.Stopped entry) {
         return newest(RecordTopic.Kind.STOPPED, entry.stop().slot());
     }

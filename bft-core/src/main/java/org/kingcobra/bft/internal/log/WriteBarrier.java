@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.Effect;
+import org.kingcobra.bft.internal.order.LogRecord;
 
 /**
  * Keeps what a step asks for in order and back until the disk holds what must come before (rule 10): an effect after a
@@ -54,6 +55,17 @@ public final class WriteBarrier {
         writeOut();
     }
 
+    /** Writes a record for which nothing waits, after those that were offered so far. */
+    public void append(LogRecord entry) {
+        unwritten.add(() -> write(new Effect.Append(entry)));
+        writeOut();
+    }
+
+    /** Whether the first sync is still to be confirmed. Until then no effect leaves. */
+    public boolean isStarting() {
+        return ready.isEmpty() || log.synced() < ready.getAsLong();
+    }
+
     /** Whether a record found no room; then nothing is to happen to the replica but {@link #retry()}. */
     public boolean isStuck() {
         return !unwritten.isEmpty();
@@ -71,8 +83,7 @@ public final class WriteBarrier {
 
     /** Whether somebody waits for a sync that has not begun. */
     public boolean needsSync() {
-        boolean isStarting = ready.isEmpty() || log.synced() < ready.getAsLong();
-        long wanted = isStarting || log.awaitsSlice() ? log.writes() : needed;
+        long wanted = isStarting() || log.awaitsSlice() ? log.writes() : needed;
         return asked < wanted && log.synced() < wanted;
     }
 

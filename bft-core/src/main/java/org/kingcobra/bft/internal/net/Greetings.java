@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.net;
 
 import java.util.Optional;
-import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.internal.wire.LinkHelloOrBuilder;
 
@@ -9,7 +8,7 @@ import org.kingcobra.bft.internal.wire.LinkHelloOrBuilder;
 final class Greetings {
     private Greetings() {}
 
-    /** Both sides need a common format. Two replicas also need the same services, or their states would diverge. */
+    /** Both sides need a common format.  */
     static Optional<String> mismatch(LinkHelloOrBuilder own, LinkHello peers) {
         if (Math.min(own.getNewestFormat(), peers.getNewestFormat())
                 < Math.max(own.getOldestFormat(), peers.getOldestFormat())) {
@@ -17,10 +16,7 @@ final class Greetings {
                     + own.getNewestFormat() + ", got " + peers.getOldestFormat() + " to " + peers.getNewestFormat()
                     + ": upgrade the older side");
         }
-        boolean areReplicas = peers.getLane() == Lane.ORDER_LANE || peers.getLane() == Lane.STATE_LANE;
-        return areReplicas && !own.getServices().equals(peers.getServices())
-                ? Optional.of("expected the same services at all replicas: their tags, names or configurations differ")
-                : Optional.empty();
+        return Optional.empty();
     }
 
     /** The answer to a dialer must come from the key that holds the seat now. */

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
 import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
 
 /** What a replica must not forget over a restart (rule 10). */
 public sealed interface LogRecord {
@@ -67,6 +68,19 @@ public sealed interface LogRecord {
         }
     }
 
+    /** It has answered this batch, which led from one chain head to the other. No message waits for this record. */
+    record Executed(long sequence, Digest previousHead, Digest chainHead) implements LogRecord {
+        @Override
+        public <R> R match(Cases<R> cases) {
+            return cases.executed(this);
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return false;
+        }
+    }
+
     /** Whether later messages wait until it is on disk. */
     default boolean isAwaited() {
         return true;
@@ -85,5 +99,7 @@ public sealed interface LogRecord {
         R entered(Entered entry);
 
         R decided(Decided entry);
+
+        R executed(Executed entry);
     }
 }

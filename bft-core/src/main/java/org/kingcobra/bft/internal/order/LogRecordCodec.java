@@ -5,8 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.internal.wire.AcceptedProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
+import org.kingcobra.bft.internal.wire.ExecutedProto;
 import org.kingcobra.bft.internal.wire.LogRecordProto;
 import org.kingcobra.bft.internal.wire.WroteProto;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Wire;
 
@@ -41,6 +43,11 @@ public final class LogRecordCodec {
             case LED -> new LogRecord.Led(WireParts.slot(entry.getLed()));
             case ENTERED -> new LogRecord.Entered(WireParts.slot(entry.getEntered()));
             case DECIDED -> decided(entry.getDecided());
+            case EXECUTED ->
+                new LogRecord.Executed(
+                        entry.getExecuted().getSequence(),
+                        new Digest(entry.getExecuted().getPreviousHead()),
+                        new Digest(entry.getExecuted().getChainHead()));
             case RECORD_NOT_SET -> throw new IllegalArgumentException("expected a record of the log");
         };
     }
@@ -109,6 +116,14 @@ public final class LogRecordCodec {
                             .orElseGet(() -> WireParts.encode(entry.decision())));
             entry.batch().ifPresent(batch -> decided.setBatch(WireParts.encode(batch)));
             return encoded.setDecided(decided);
+        }
+
+        @Override
+        public LogRecordProto.Builder executed(LogRecord.Executed entry) {
+            return encoded.setExecuted(ExecutedProto.newBuilder()
+                    .setSequence(entry.sequence())
+                    .setPreviousHead(entry.previousHead().bytes())
+                    .setChainHead(entry.chainHead().bytes()));
         }
     }
 }

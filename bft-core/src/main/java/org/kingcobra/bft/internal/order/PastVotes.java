@@ -69,6 +69,11 @@ final class PastVotes implements LogRecord.Cases<Boolean> {
         return true; // no promise
     }
 
+    @Override
+    public Boolean executed(LogRecord.Executed entry) {
+        return true; // no promise
+    }
+
     private void entered(Slot slot) {
         regencies.merge(slot.membership(), slot.regency(), Math::max);
     }
@@ -125,6 +130,11 @@ final class PastVotes implements LogRecord.Cases<Boolean> {
                 instance.logged();
             });
             return true;
+        }
+
+        @Override
+        public Boolean executed(LogRecord.Executed entry) {
+            return true; // no instance's business
         }
     }
 }

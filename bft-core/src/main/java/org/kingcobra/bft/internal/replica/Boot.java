@@ -7,6 +7,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.Recovered.Cut;
@@ -150,6 +151,8 @@ public record Boot(
             host.restore(stored.state());
         } catch (MalformedStateException e) {
             throw new GroupStartException(unfit(stored, "they cannot restore it (" + e.getMessage() + ")"), e);
+        } catch (UnfitServicesException e) {
+            throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
         boolean isProven = host.sequence() == checkpoint.sequence()
                 && checkpoint.isValid(

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.transfer.Snapshot;
@@ -110,7 +111,11 @@ final class CheckpointStates {
             fresh.restore(state.state());
             return fresh;
         } catch (MalformedStateException e) {
-            throw new IllegalStateException("a quorum signed a state that cannot be read: " + e.getMessage(), e);
+            throw new UnfitServicesException(
+                    "its services cannot restore the state that a quorum has signed for batch " + state.sequence()
+                            + " (" + e.getMessage()
+                            + "). Its files are kept: start it with the release that the other replicas run",
+                    /* lacksVersion= */ false);
         }
     }
 }

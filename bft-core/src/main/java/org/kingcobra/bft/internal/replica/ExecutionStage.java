@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.replica;
 
+import com.google.common.primitives.Longs;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.StateTransfer;
 import org.kingcobra.bft.internal.transfer.TransferEffect;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.model.Digest;
 
 /** A replica's state. It executes decisions, takes checkpoints, and exchanges states with peers. */
 final class ExecutionStage {
@@ -33,6 +35,8 @@ final class ExecutionStage {
     private final OrderingReplica order;
     private final StateTransfer transfer;
     private final Reconfiguring reconfiguring;
+    private final Announcing announcing;
+    private final AnswerLog answers;
     private final CheckpointStates checkpoints;
     private final TransferEffects transferEffects = new TransferEffects();
 
@@ -61,6 +65,9 @@ final class ExecutionStage {
         transfer =
                 new StateTransfer(parts.replica().membership(), parts.replica().seat(), parts.transfer());
         reconfiguring = new Reconfiguring(parts, around, order, transfer);
+        announcing = new Announcing(parts, around, order);
+        announcing.read(host);
+        answers = new AnswerLog(start.incarnation().records(), host.sequence(), barrier);
         checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
         start.snapshot().ifPresent(transfer::keep);
     }
@@ -81,6 +88,15 @@ final class ExecutionStage {
 
     Reconfiguring reconfiguring() {
         return reconfiguring;
+    }
+
+    Announcing announcing() {
+        return announcing;
+    }
+
+    /** Whether answers of an earlier run are still to be compared with their replay. */
+    boolean hasUnreplayed() {
+        return answers.hasUnreplayed();
     }
 
     void start() {
@@ -105,7 +121,7 @@ final class ExecutionStage {
     long nextWakeMicros() {
         return checkpoints.isBusy()
                 ? clock.nowMicros()
-                : Math.min(transfer.nextWakeMicros(), reconfiguring.nextWakeMicros());
+                : Longs.min(transfer.nextWakeMicros(), reconfiguring.nextWakeMicros(), announcing.nextWakeMicros());
     }
 
     /** How many states of checkpoints it holds. */
@@ -164,10 +180,13 @@ final class ExecutionStage {
                 sequence, effect.batch().envelopes(), effect.batch().digests());
         long before = Rosters.newestId(host);
         boolean isCheckpoint = sequence % parts.order().checkpointInterval() == 0;
+        Digest previousHead = host.chainHead();
         Execution execution = around.execute(batch, () -> apply(batch, isCheckpoint));
+        answers.add(previousHead, execution);
         around.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);
         reconfiguring.read(host);
+        announcing.read(host);
         boolean hasOrdered = Rosters.newestId(host) > before;
         Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
         events.add(new Event.Executed(sequence, ordered, execution.waitingOn()));
@@ -231,6 +250,8 @@ final class ExecutionStage {
             }
             host = CheckpointStates.restored(state, parts.newHost().get(), host);
             reconfiguring.read(host);
+            announcing.read(host);
+            answers.restored();
             checkpoints.restored(state);
             barrier.takeOver(CheckpointStates.snapshot(state));
             around.restored(host);

@@ -65,7 +65,7 @@ public interface ReplicaIo {
     void diverged(long sequence);
 
     /**
-     * A REJOIN or an endorsement is to be submitted to all replicas, this one included, under this replica's own key.
+     * A REJOIN, an endorsement or an announcement is to be submitted to all replicas, this one included, under this replica's own key.
      *
      * @param operation a number that the key has not used
      */

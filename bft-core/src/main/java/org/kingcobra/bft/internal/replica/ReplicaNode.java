@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
@@ -230,6 +231,16 @@ public final class ReplicaNode {
         return stage.transfer().hasArchive();
     }
 
+    /** Whether it is about to replay its log, which needs no peer. A replay that differs throws {@link UnfitServicesException}. */
+    public boolean isReplaying() {
+        return barrier.isStarting() && !barrier.isStuck() && stage.hasUnreplayed();
+    }
+
+    /** Whether the group has its services, and has recorded which versions this replica can run. */
+    public boolean isAnnounced() {
+        return stage.announcing().isRecorded() && host().hasServices();
+    }
+
     /** The regency that it is in, as slot 0 of it. */
     public Slot regency() {
         return order.regency();
@@ -261,6 +272,9 @@ public final class ReplicaNode {
         }
         stage.reconfiguring().follow();
         stage.reconfiguring().endorse(host(), nowMicros);
+        if (!isReplaying()) {
+            stage.announcing().announce(host(), nowMicros);
+        }
         syncIf(barrier.needsSync());
     }
 

@@ -44,21 +44,21 @@ final class BootWitness implements AutoCloseable {
     private volatile BootRecord record = BootRecord.getDefaultInstance();
     private boolean hasBootedBefore;
 
-    /** Locks the folder and reads its record. Throws if it is in use, or belongs to another replica or other services. */
-    BootWitness(Path data, Member member, Digest services) throws IOException {
+    /** Locks the folder and reads its record. Throws if it is in use, or belongs to another replica . */
+    BootWitness(Path data, Member member) throws IOException {
         this.member = member;
         this.data = data;
         this.file = Files.createDirectories(data.resolve(FOLDER)).resolve("record");
         this.lock = FolderLock.take(data.resolve(FOLDER), "lock", "replica");
         try {
-            load(services.bytes());
+            load();
         } catch (IOException e) {
             lock.close();
             throw e;
         }
     }
 
-    private void load(ByteString services) throws IOException {
+    private void load() throws IOException {
         ByteString owner = ReplicaDisk.owner(member.genesis(), member.seat());
         Optional<BootRecord> stored = read();
         if (stored.isEmpty()) {
@@ -68,7 +68,6 @@ final class BootWitness implements AutoCloseable {
             ByteString nonce = Identities.nonce();
             write(BootRecord.newBuilder()
                     .setOwner(owner)
-                    .setServices(services)
                     .setVerdict(mayBeFirst ? Verdict.PENDING : Verdict.LATER)
                     .setToken(nonce.concat(member.identity().sign(statement(nonce))))
                     .addAllWitnessed(Collections.nCopies(member.genesis().size().n(), ByteString.EMPTY)));
@@ -78,11 +77,7 @@ final class BootWitness implements AutoCloseable {
         if (!record.getOwner().equals(owner)) {
             throw new IOException("it belongs to another replica or another group: choose an empty folder");
         } else if (isPending()) {
-            write(record.toBuilder()
-                    .setServices(services)
-                    .setVerdict(isOwn(record.getToken()) ? Verdict.PENDING : Verdict.LATER));
-        } else if (!record.getServices().equals(services)) {
-            throw new IOException("it holds the state of other services: mount those of its first start");
+            write(record.toBuilder().setVerdict(isOwn(record.getToken()) ? Verdict.PENDING : Verdict.LATER));
         }
     }
 

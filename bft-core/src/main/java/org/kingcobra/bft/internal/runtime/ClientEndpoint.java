@@ -204,7 +204,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 report.getLeader(),
                 report.getLinkedPeers(),
                 link.get().hello().getNewestFormat(),
-                link.get().peerExpiry());
+                link.get().peerExpiry(),
+                report.getServicesList().stream().map(LinkCodec::service).toList());
         return new SeatStatus(
                 seat,
                 holder.key(),

@@ -22,6 +22,7 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
@@ -29,11 +30,13 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
@@ -203,6 +206,11 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     }
 
     @Override
+    public List<ServiceStatus> services(int replica) {
+        return replicas.get(replica).look(ReplicaHost::services);
+    }
+
+    @Override
     public StateImage snapshot(int replica) {
         return replicas.get(replica).look(host -> host.snapshot().copy());
     }
@@ -222,8 +230,14 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
         }
     }
 
-    /** The first readings; whether or not the thread is interrupted. */
-    void agreeOnTime() {
+    /** The first announcements and readings; whether or not the thread is interrupted. */
+    void agreeOnServicesAndTime() {
+        if (engine instanceof SmartEngine) {
+            replicas.stream()
+                    .map(replica -> replica.submitAsReplica(replica.look(ReplicaHost::announcement)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
         clocks.tellNow().forEach(CompletableFuture::join);
     }
 
@@ -244,7 +258,12 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
 
     @Override
     public void restart(int replica) {
-        launch(replica, () -> replicas.get(replica).restart());
+        launch(replica, () -> replicas.get(replica).restart(Optional.empty()));
+    }
+
+    @Override
+    public void restart(int replica, Mount... mounts) {
+        launch(replica, () -> replicas.get(replica).restart(Optional.of(List.of(mounts))));
     }
 
     @Override

@@ -58,12 +58,12 @@ public final class GroupLauncher implements Replicas.Launcher {
                 throw new GroupStartException(
                         "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());
             }
-            StoredGroup.checkServices(folder.path(), List.of(mounts));
+
             folder.checkVotes(options.folder().get().durability());
             group = smart(folder.genesis(), folder.identities(), options, List.of(mounts), wrapper);
         }
         try {
-            group.agreeOnTime();
+            group.agreeOnServicesAndTime();
             if (options.folder().isPresent()) {
                 StoredGroup.recordServices(options.folder().get().path(), List.of(mounts));
             }
@@ -73,7 +73,7 @@ public final class GroupLauncher implements Replicas.Launcher {
             throw new GroupStartException("expected to write to the group's folder: " + e, e);
         } catch (CompletionException e) {
             group.close();
-            throw new GroupStartException("the group did not agree on a time: " + e.getCause(), e);
+            throw new GroupStartException("the group did not agree on its services and a time: " + e.getCause(), e);
         }
     }
 

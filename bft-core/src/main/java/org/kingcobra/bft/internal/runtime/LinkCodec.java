@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
+import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.net.Connection;
@@ -17,6 +18,7 @@ import org.kingcobra.bft.internal.wire.LinkMark;
 import org.kingcobra.bft.internal.wire.LinkRead;
 import org.kingcobra.bft.internal.wire.LinkReadReply;
 import org.kingcobra.bft.internal.wire.LinkReport;
+import org.kingcobra.bft.internal.wire.LinkService;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -119,5 +121,28 @@ public final class LinkCodec {
 
     static InvalidProtocolBufferException unexpected(FrameKind kind) {
         return new InvalidProtocolBufferException("expected no frame of kind " + kind + " on this connection");
+    }
+
+    static LinkService encode(ServiceStatus service) {
+        return LinkService.newBuilder()
+                .setTag(service.tag())
+                .setName(service.name())
+                .setOldestVersion(service.oldestVersion())
+                .setNewestVersion(service.newestVersion())
+                .setVersionInForce(service.versionInForce())
+                .setSince(service.sinceSequence())
+                .addAllAwaitedVoters(service.awaitedVoters())
+                .build();
+    }
+
+    static ServiceStatus service(LinkService service) {
+        return new ServiceStatus(
+                service.getTag(),
+                service.getName(),
+                service.getOldestVersion(),
+                service.getNewestVersion(),
+                service.getVersionInForce(),
+                service.getSince(),
+                service.getAwaitedVotersList());
     }
 }

@@ -73,7 +73,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private volatile Optional<String> failure = Optional.empty();
     private volatile boolean isRetired;
 
-    /** As of the timer's previous turn, so the timer never waits for the replica's lock. */
+    /** As of the timer's previous turn, so the timer never waits for the replica's lock. Clients begin once there is an agreed time, so no clock is read before the group has its services. */
     private volatile boolean takesPart;
 
     private boolean hasToldTime;
@@ -110,13 +110,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity(), options.tls());
         try {
             NetworkReplica server = new NetworkReplica(
-                    config,
-                    member,
-                    setup,
-                    options.limits(),
-                    tls,
-                    new BootWitness(data, member, ReplicaEndpoint.digest(mounts)),
-                    wrapper);
+                    config, member, setup, options.limits(), tls, new BootWitness(data, member), wrapper);
             server.start(address);
             return server;
         } catch (IOException e) {
@@ -169,6 +163,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 endpoint.followChain(endpoint.configurations());
             } else {
                 replica.start();
+                replica.awaitReplay();
             }
             endpoint.transport.start();
             workers.every(this::onTimer, TIMER_MILLIS);
@@ -185,7 +180,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private void onTimer() {
         if (!replica.isStarted()) {
             startIfDecided();
-        } else if (replica.afterInputs(node -> takesPart = node.takesPart()) && takesPart) {
+        } else if (replica.afterInputs(
+                        node -> takesPart = node.takesPart() && node.host().hasServices())
+                && takesPart) {
             if (!hasToldTime) {
                 hasToldTime = true;
                 clock.tellNowUnlessClosed();

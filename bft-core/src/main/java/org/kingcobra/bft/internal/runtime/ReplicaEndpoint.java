@@ -6,15 +6,12 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
@@ -32,7 +29,6 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Wire;
 
@@ -61,7 +57,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     final Transport transport;
     private final Owner owner;
     private final FormatVersion format;
-    private final Digest services;
+
     private final ClientSessions sessions;
 
     ReplicaEndpoint(
@@ -74,20 +70,10 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         super(config, workers);
         this.owner = owner;
         this.format = setup.disk().format;
-        this.services = digest(setup.mounts());
+
         this.replica = new SmartReplica(member, setup, owner.wrap(new TransportLinks()));
         this.sessions = new ClientSessions(replica, this::configurations);
         this.transport = newTransport.apply(this);
-    }
-
-    static Digest digest(List<Mount> mounts) {
-        Digest.Hasher hasher = Digest.hasher();
-        mounts.stream()
-                .sorted(Comparator.comparingInt(Mount::tag))
-                .forEach(mount -> hasher.add(mount.tag())
-                        .addSized(ByteString.copyFromUtf8(mount.name()))
-                        .addSized(mount.configuration()));
-        return hasher.digest();
     }
 
     /** Until the node runs and names its peers, they are those of the chain. */
@@ -95,13 +81,14 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         follow(chain, Maps.filterKeys(chain.newest().seats(), seat -> seat != replica.seat), transport);
     }
 
-    /** Whether its votes count, the group has agreed on a time, and it has links to a quorum. */
+    /** Whether its votes count, its versions are announced, the group has agreed on a time, and it has links to a quorum. */
     boolean isReady(ReplicaNode node) {
         Configuration newest = configurations().newest();
         return node.order()
                         .filter(order -> order.takesPart() && !order.isDiverged())
                         .isPresent()
                 && node.hasArchive()
+                && node.isAnnounced()
                 && node.host().agreedTimeMicros() > 0
                 && 1 + transport.linkedSeats().stream().filter(newest::votes).count()
                         >= newest.size().quorum();
@@ -140,7 +127,6 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
         return LinkCodec.hello(format, configurations())
                 .setSession(session)
-                .setServices(services.bytes())
                 .setConfigurations(peers.map(
                                 dialer -> configurations().linksAfter(Math.max(0, dialer.getConfiguration())))
                         .orElse(ByteString.EMPTY));
@@ -229,6 +215,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 .setSequence(host.sequence())
                 .setChainHead(host.chainHead().bytes())
                 .setIsReady(isReady(node))
+                .addAllServices(host.services().stream().map(LinkCodec::encode).toList())
                 .build()
                 .toByteString();
     }

@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
@@ -76,6 +77,9 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     private final HostValidation validation;
     private final ReplicaConfig parts;
     private final CountDownLatch handedOver = new CountDownLatch(1);
+    /** Completes when the log is replayed, or the thread has ended. It holds the reason if the services do not fit. */
+    private final CompletableFuture<Optional<String>> replayed = new CompletableFuture<>();
+
     private ReplicaNode node;
     private Map<Integer, ClientId> peerKeys = Map.of();
     private boolean isHandingOver;
@@ -94,7 +98,8 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         thread = ServiceThread.ordinary(seat, this);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), setup.inboxBytes());
         Membership membership = Membership.first(setup.chain(), Ed25519.fastest());
-        Supplier<ReplicaHost> newHost = () -> new ReplicaHost(genesis, envelopes, setup.mounts(), setup.rules());
+        Supplier<ReplicaHost> newHost =
+                () -> ReplicaHost.upgradable(genesis, envelopes, setup.mounts(), setup.rules(), Ed25519.fastest());
         parts = new ReplicaConfig(
                 new Replica(membership, seat, shell.replies.identity()),
                 setup.settings(),
@@ -114,6 +119,11 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     void start() {
         thread.start();
+    }
+
+    /** Waits until the replica has replayed its log, and returns the reason if its services did not fit that. */
+    Optional<String> awaitReplay() {
+        return replayed.join();
     }
 
     boolean isAlive() {
@@ -147,12 +157,17 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         try {
             step(() -> node.start(nowMicros()));
             while (isAlive) {
+                if (!node.isReplaying()) {
+                    replayed.complete(Optional.empty());
+                }
                 long micros = Math.max(0, node.nextWakeMicros() - nowMicros());
                 workOff(inbox.take(TimeUnit.MICROSECONDS.toNanos(micros)));
             }
             if (isClosing) {
                 step(node::stop);
             }
+        } catch (UnfitServicesException e) {
+            stopUnfit(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             shell.halt("its thread was interrupted");
         } catch (Throwable thrown) {
@@ -163,6 +178,18 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         } finally {
             isAlive = false;
             disk.close();
+            replayed.complete(Optional.empty());
+        }
+    }
+
+    /** The log is closed in good order, so that another release goes on from it in mode ASYNC too. */
+    private void stopUnfit(String reason) {
+        isAlive = false;
+        try {
+            step(node::stop);
+        } finally {
+            shell.halt(reason);
+            replayed.complete(Optional.of(reason));
         }
     }
 
@@ -327,9 +354,23 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     public void executed(DecidedBatch batch, Execution execution) {
         shell.monitor.executed();
         shell.executed(execution);
+        logSwitches();
         shell.ownOperation =
                 node.host().firstFreeOperation(shell.replies.identity().id());
         envelopes.forget(batch.digests(), execution.waitingOn());
+    }
+
+    private void logSwitches() {
+        if (replayed.isDone()) {
+            node.host()
+                    .switched()
+                    .forEach(service -> LOG.info(
+                            "replica {} runs version {} of the service {} from batch {}",
+                            seat,
+                            service.versionInForce(),
+                            service.name(),
+                            service.sinceSequence()));
+        }
     }
 
     @Override
@@ -373,7 +414,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     @Override
     public void rejoin(ByteString command, long operation) {
         shell.ownOperation = operation;
-        if (rejoining.isDone() && isAlive) {
+        if (rejoining.isDone() && isAlive && shell.hasClient()) {
             try {
                 rejoining = shell.submitAsReplica(command).thenApply(reply -> {
                     if (reply.is(HostStatus.REJOINED_TOO_SOON)) { // an idle group gets there by being asked

@@ -229,7 +229,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
         leader = current;
         set(Level.LEADER, leader);
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
-        Health complete = node.hasArchive() ? Health.READY : Health.LAGGING;
+        Health complete = node.hasArchive() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health voting = order.takesPart() ? complete : Health.NOT_VOTING;
         sample(order.membership().voters(), node.host().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
@@ -49,6 +50,10 @@ abstract class ReplicaShell {
         client = ofThisReplica;
     }
 
+    final boolean hasClient() {
+        return client != null;
+    }
+
     final void closeClient() {
         Optional.ofNullable(client).ifPresent(GroupClient::close);
     }
@@ -72,8 +77,8 @@ abstract class ReplicaShell {
     /** The link to another replica has closed. */
     void unlinked(int peer) {}
 
-    /** Starts it again, which only some engines can. */
-    void restart() {
+    /** Starts it again, with other mounts if there are any. Only some engines can. */
+    void restart(Optional<List<Mount>> mounts) {
         throw new IllegalStateException("expected an engine that lets replicas come back, such as " + SmartEngine.NAME);
     }
 

@@ -45,6 +45,7 @@ final class SmartEngine implements OrderingEngine {
         this.envelopeBytesMax = options.settings().envelopeBytesMax();
         this.durability = options.folder().map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
         replicas.forEach(SmartReplica::start);
+        replicas.forEach(SmartReplica::awaitReplay);
     }
 
     /** The protocol's settings for a group with these options. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.Count;
@@ -38,6 +39,10 @@ final class SmartReplica extends ReplicaShell {
             OrderSettings settings,
             long inboxBytes,
             ReplicaDisk disk) {
+        Setup with(List<Mount> other) {
+            return new Setup(chain, other, rules, settings, inboxBytes, disk);
+        }
+
         static Setup embedded(Member member, List<Mount> mounts, GroupOptions options) {
             int n = member.genesis().size().n();
             HostRules rules = SmartEngine.rules(options, n);
@@ -83,7 +88,7 @@ final class SmartReplica extends ReplicaShell {
     final ReplicaMonitor monitor = new ReplicaMonitor(seat, ReplicaLoop::nowMicros);
     final PeerLog peers = new PeerLog(monitor);
     private final Genesis genesis;
-    private final Setup setup;
+    private volatile Setup setup;
     private volatile @Nullable ReplicaLoop run;
 
     /** An operation number that its own key has not used, as far as its state knows. */
@@ -108,9 +113,23 @@ final class SmartReplica extends ReplicaShell {
         next.start();
     }
 
+    /**
+     * Waits until it has replayed its log.
+     *
+     * @throws GroupStartException if its services do not fit the log; it has stopped then
+     */
+    void awaitReplay() {
+        run().awaitReplay().ifPresent(reason -> {
+            throw new GroupStartException("replica " + seat + " does not start: " + reason);
+        });
+    }
+
     @Override
-    void restart() {
+    synchronized void restart(Optional<List<Mount>> mounts) {
+        checkState(!run().isAlive(), "expected replica %s to have stopped", seat);
+        setup = mounts.map(setup::with).orElse(setup);
         start();
+        awaitReplay();
     }
 
     @Override
@@ -175,7 +194,7 @@ final class SmartReplica extends ReplicaShell {
 
     @Override
     boolean isReady() {
-        return isRunning() && run().look(ReplicaNode::isSeatedForGood);
+        return isRunning() && run().look(node -> node.isSeatedForGood() && node.isAnnounced());
     }
 
     /** Ends its thread in good order. */

@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
@@ -97,27 +98,6 @@ public final class StoredGroup {
                         + HexFormat.of().formatHex(service.configuration.toByteArray()) + "\n")
                 .collect(Collectors.joining());
         return lines + "digest " + Digest.of(ByteString.copyFromUtf8(lines)) + "\n";
-    }
-
-    /**
-     * Other services would replay the log with other results.
-     *
-     * @throws GroupStartException if the folder has an intact record of other services
-     */
-    static void checkServices(Path folder, List<Mount> mounts) {
-        List<StoredService> recorded;
-        try {
-            recorded = readServices(folder.resolve(SERVICES));
-        } catch (IOException e) {
-            return; // This start writes the file anew.
-        }
-        if (!recorded.equals(describe(mounts))) {
-            List<String> names = recorded.stream()
-                    .map(service -> service.name + " at tag " + service.tag)
-                    .toList();
-            throw new GroupStartException("expected the services of the group in " + folder + ", " + names
-                    + ", with equal configurations: mount those, or choose another folder");
-        }
     }
 
     static void recordServices(Path folder, List<Mount> mounts) throws IOException {
@@ -199,14 +179,20 @@ public final class StoredGroup {
                 .filter(service -> !given.contains(service))
                 .map(this::placeholder)
                 .forEach(all::add);
-        ReplicaHost host =
-                new ReplicaHost(genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), all, rules);
+        EnvelopeCheck check = new EnvelopeCheck(genesis.groupId(), Ed25519.fastest());
+        ReplicaHost host = history.snapshot.isEmpty() && !given.equals(services)
+                ? new ReplicaHost(genesis, check, all, rules) // The services are shown as they begin.
+                : ReplicaHost.upgradable(genesis, check, all, rules, Ed25519.fastest());
         host.archive().keepIn(ReadOnlyStorage.archiveOf(replicas, host.archive()::isFile));
-        if (history.snapshot.isPresent()) {
-            host.restore(history.snapshot.get());
-        }
-        if (given.equals(services)) {
-            history.batches.forEach(host::apply);
+        try {
+            if (history.snapshot.isPresent()) {
+                host.restore(history.snapshot.get());
+            }
+            if (given.equals(services)) {
+                history.batches.forEach(host::apply);
+            }
+        } catch (UnfitServicesException e) {
+            throw new MalformedStateException(String.valueOf(e.getMessage()), e);
         }
         return host;
     }
@@ -214,13 +200,18 @@ public final class StoredGroup {
     /** Takes a service's part of the snapshot and drops it. */
     private Mount placeholder(StoredService service) {
         String prefix = service.name + "/";
-        return new Mount(service.tag, service.name, space -> {
-            history.snapshot.stream()
-                    .flatMap(image -> image.byCollection().keySet().stream())
-                    .filter(name -> name.startsWith(prefix))
-                    .forEach(name ->
-                            space.whole(name.substring(prefix.length()), () -> ByteString.EMPTY, dropped -> {}));
-            return (command, context) -> Reply.refused(HostStatus.UNKNOWN_SERVICE);
-        });
+        return new Mount(
+                        service.tag,
+                        service.name,
+                        space -> {
+                            history.snapshot.stream()
+                                    .flatMap(image -> image.byCollection().keySet().stream())
+                                    .filter(name -> name.startsWith(prefix))
+                                    .forEach(name -> space.whole(
+                                            name.substring(prefix.length()), () -> ByteString.EMPTY, dropped -> {}));
+                            return (command, context) -> Reply.refused(HostStatus.UNKNOWN_SERVICE);
+                        },
+                        service.configuration)
+                .withVersions(Mount.FIRST_VERSION, Integer.MAX_VALUE);
     }
 }

@@ -200,14 +200,13 @@ class TransportIT {
     }
 
     @Test
-    void aLinkSpeaksTheNewestCommonFormatBetweenEqualServices() throws IOException {
+    void aLinkSpeaksTheNewestCommonFormat() throws IOException {
         Side dialer = side();
         Side listener = side();
         dialer.hello = formats(3, 4);
         pair(dialer, listener);
         dialer.awaitProblem("upgrade the older side");
-        dialer.hello = formats(1, 4).toBuilder().setServices(GROUP.bytes()).build();
-        dialer.awaitProblem("same services");
+
         dialer.hello = formats(1, 4);
         assertEquals(
                 List.of(2, 2), List.of(dialer.link().format(), listener.link().format()));

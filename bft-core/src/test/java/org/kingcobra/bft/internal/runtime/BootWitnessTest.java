@@ -29,15 +29,15 @@ class BootWitnessTest {
         this.folder = folder;
     }
 
-    private BootWitness open(String name, int seat, Digest services) throws IOException {
-        return new BootWitness(folder.resolve(name), new Member(GENESIS, seat, ContractGroup.replica(seat)), services);
+    private BootWitness open(String name, int seat) throws IOException {
+        return new BootWitness(folder.resolve(name), new Member(GENESIS, seat, ContractGroup.replica(seat)));
     }
 
     /** Boots replica 0 from a folder. Each peer starts from its own folder to answer. */
     private String boot(String name, boolean hasGroupRun, int... peers) throws IOException {
-        try (BootWitness own = open(name, 0, Digest.ZERO)) {
+        try (BootWitness own = open(name, 0)) {
             for (int seat : peers) {
-                try (BootWitness peer = open("peer" + seat, seat, Digest.ZERO)) {
+                try (BootWitness peer = open("peer" + seat, seat)) {
                     own.hear(seat, peer.witness(0, GENESIS.replicas().get(0), own.token()));
                 }
             }
@@ -82,8 +82,8 @@ class BootWitnessTest {
 
     @Test
     void aFaultyPeerCannotInventAnEarlierBoot() throws IOException {
-        try (BootWitness own = open("data", 0, Digest.ZERO);
-                BootWitness faulty = open("faulty", 3, Digest.ZERO)) {
+        try (BootWitness own = open("data", 0);
+                BootWitness faulty = open("faulty", 3)) {
             own.hear(
                     3,
                     LinkWitness.newBuilder()
@@ -96,10 +96,9 @@ class BootWitnessTest {
     }
 
     @Test
-    void theFolderOfAnotherReplicaOrOfOtherServicesIsRefused() throws IOException {
+    void theFolderOfAnotherReplicaIsRefused() throws IOException {
         assertEquals("first", boot("data", false, 1, 2));
-        assertThrows(IOException.class, () -> open("data", 1, Digest.ZERO));
-        assertThrows(IOException.class, () -> open("data", 0, GENESIS.groupId()));
-        open("data", 0, Digest.ZERO).close();
+        assertThrows(IOException.class, () -> open("data", 1));
+        open("data", 0).close();
     }
 }

@@ -52,7 +52,7 @@ class StoredFilesTest {
 
     @Test
     void aReplicaFindsTheRecordOfItsFirstBoot() throws IOException {
-        try (BootWitness boots = new BootWitness(folder, new Member(GENESIS, 0, REPLICA), Digest.ZERO)) {
+        try (BootWitness boots = new BootWitness(folder, new Member(GENESIS, 0, REPLICA))) {
             assertFalse(boots.isPending());
             assertEquals(
                     "727edcb7cc1d7c8f7250cb7e5796e616961eda57e1147c431c9ebd1750de696b",

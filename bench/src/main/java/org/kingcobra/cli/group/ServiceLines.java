@@ -1,0 +1,106 @@
+package org.kingcobra.cli.group;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.collect.Maps;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.cli.SafeText;
+
+/** The lines of {@code status} about services: the version in force, what each replica runs, and who holds a switch up. */
+final class ServiceLines {
+    private ServiceLines() {}
+
+    /** One line a service. Services whose only version is in force at every replica that answered share a line. */
+    static String of(GroupStatus status) {
+        SortedMap<Integer, List<ServiceStatus>> bySeat = new TreeMap<>();
+        status.replicas().forEach(seat -> seat.report().ifPresent(report -> bySeat.put(seat.id(), report.services())));
+        return of(bySeat);
+    }
+
+    static String of(SortedMap<Integer, List<ServiceStatus>> bySeat) {
+        List<Integer> answering = List.copyOf(
+                Maps.filterValues(bySeat, services -> !services.isEmpty()).keySet());
+        Map<String, Map<Integer, ServiceStatus>> byName = new TreeMap<>();
+        bySeat.forEach((seat, services) ->
+                services.forEach(service -> byName.computeIfAbsent(service.name(), unused -> new TreeMap<>())
+                        .put(seat, service)));
+        List<String> settled = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
+        byName.forEach((name, reports) -> {
+            int version = mostReported(reports, ServiceStatus::versionInForce);
+            boolean isSettled = reports.size() == answering.size()
+                    && reports.values().stream()
+                            .allMatch(each -> each.oldestVersion() == version
+                                    && each.newestVersion() == version
+                                    && each.versionInForce() == version);
+            if (isSettled) {
+                settled.add(name + " " + version);
+            } else {
+                lines.add("service " + name + ": " + inForce(reports, version) + "; " + runnable(reports, answering)
+                        + awaited(reports, version));
+            }
+        });
+        if (!settled.isEmpty()) {
+            lines.add(0, "service versions, at every replica that answered: " + String.join(", ", settled));
+        }
+        return lines.stream().map(line -> SafeText.line(line) + "\n").collect(joining());
+    }
+
+    /** A lagging or faulty replica may report something else than the others. */
+    private static <T> T mostReported(Map<Integer, ServiceStatus> reports, Function<ServiceStatus, T> part) {
+        List<T> parts = reports.values().stream().map(part).toList();
+        return Collections.max(parts, Comparator.comparingInt(each -> Collections.frequency(parts, each)));
+    }
+
+    private static String inForce(Map<Integer, ServiceStatus> reports, int version) {
+        return version == 0
+                ? "not in force yet"
+                : "version " + version + " in force since batch "
+                        + mostReported(
+                                Maps.filterValues(reports, each -> each.versionInForce() == version),
+                                ServiceStatus::sinceSequence);
+    }
+
+    private static String runnable(Map<Integer, ServiceStatus> reports, List<Integer> answering) {
+        return answering.stream()
+                .map(seat -> seat + " runs " + (reports.containsKey(seat) ? range(reports.get(seat)) : "none"))
+                .collect(joining(", ", "replica ", ""));
+    }
+
+    private static String range(ServiceStatus service) {
+        return service.oldestVersion()
+                + (service.newestVersion() == service.oldestVersion() ? "" : "-" + service.newestVersion());
+    }
+
+    /** One part for each newer version, so that a faulty replica's claim hides no other. */
+    private static String awaited(Map<Integer, ServiceStatus> reports, int version) {
+        return reports.values().stream()
+                .mapToInt(ServiceStatus::newestVersion)
+                .filter(newest -> newest > version)
+                .distinct()
+                .sorted()
+                .mapToObj(newest -> waitsFor(
+                        newest,
+                        mostReported(
+                                Maps.filterValues(reports, each -> each.newestVersion() == newest),
+                                ServiceStatus::awaitedVoters)))
+                .collect(joining());
+    }
+
+    private static String waitsFor(int version, List<Integer> voters) {
+        return voters.isEmpty()
+                ? ""
+                : "; version " + version + " waits for " + (voters.size() == 1 ? "replica " : "replicas ")
+                        + voters.stream().map(String::valueOf).collect(joining(", ")) + " (upgrade "
+                        + (voters.size() == 1 ? "it" : "them") + ", or see 'reconfigure upgrade')";
+    }
+}

@@ -1,0 +1,25 @@
+package org.kingcobra.bft;
+
+import java.util.List;
+
+/**
+ * One mounted service as one replica sees it (docs/how-to/upgrade.md).
+ *
+ * @param oldestVersion the oldest version that this replica's code can run
+ * @param newestVersion the newest one
+ * @param versionInForce the version that the group runs; 0 while the group has not taken the service in
+ * @param sinceSequence the first batch under that version; 0 if there is none
+ * @param awaitedVoters the voters that have not announced {@code newestVersion}, ascending; empty if it is in force
+ */
+public record ServiceStatus(
+        int tag,
+        String name,
+        int oldestVersion,
+        int newestVersion,
+        int versionInForce,
+        long sinceSequence,
+        List<Integer> awaitedVoters) {
+    public ServiceStatus {
+        awaitedVoters = List.copyOf(awaitedVoters);
+    }
+}

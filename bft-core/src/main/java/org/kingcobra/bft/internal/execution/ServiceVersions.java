@@ -1,0 +1,267 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.wire.AnnouncementProto;
+import org.kingcobra.bft.internal.wire.ServiceInForceState;
+import org.kingcobra.bft.internal.wire.ServicesInForceState;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+
+/**
+ * The services in force and the announcements of the replicas, as replicated state (docs/PROTOCOL.md, rule 19). No rule
+ * here looks at this replica's own mounts, so replicas of different releases switch at the same sequence.
+ */
+final class ServiceVersions {
+    /** The host's collections that belong to this class. Both are left out of a state until they are used. */
+    static final Set<String> COLLECTIONS = ImmutableSortedSet.of("services", "announcements");
+
+    /** The largest announcement. It bounds the state that a faulty replica can add. */
+    static final int ANNOUNCEMENT_BYTES_MAX = 32 << 10;
+
+    /**
+     * One service in force.
+     *
+     * @param service a range of one version, with the collections that all its announcers declared
+     * @param since the first sequence under that version
+     */
+    record InForce(ServiceRange service, long since) {
+        int version() {
+            return service.newest();
+        }
+    }
+
+    /** The services in force, by tag. They are not recorded until a quorum has announced the group's first services. */
+    record Table(boolean isRecorded, ImmutableSortedMap<Integer, InForce> byTag) {
+        static final Table NONE = new Table(false, ImmutableSortedMap.of());
+        static final Codec<Table> CODEC = Codec.message(ServicesInForceState.parser(), Table::encode, Table::decode);
+
+        Table with(ServiceRange service, long since) {
+            TreeMap<Integer, InForce> changed = new TreeMap<>(byTag);
+            changed.put(service.tag(), new InForce(service, since));
+            return new Table(true, ImmutableSortedMap.copyOfSorted(changed));
+        }
+
+        Optional<InForce> find(int tag) {
+            return Optional.ofNullable(byTag.get(tag));
+        }
+
+        /** 0 for a service that is not in force. */
+        int version(int tag) {
+            return find(tag).map(InForce::version).orElse(0);
+        }
+
+        private ServicesInForceState encode() {
+            ServicesInForceState.Builder state =
+                    ServicesInForceState.newBuilder().setIsRecorded(isRecorded);
+            byTag.values()
+                    .forEach(each -> state.addServices(ServiceInForceState.newBuilder()
+                            .setService(each.service().encode())
+                            .setSince(each.since())));
+            return state.build();
+        }
+
+        private static Table decode(ServicesInForceState state) {
+            Table table = new Table(state.getIsRecorded(), ImmutableSortedMap.of());
+            for (ServiceInForceState each : state.getServicesList()) {
+                table = table.with(ServiceRange.decode(each.getService()), each.getSince());
+            }
+            return table;
+        }
+    }
+
+    private final Configurations configurations;
+    private final ReplicatedCell<Table> table;
+    /** The latest one of each key that has a seat. */
+    private final ReplicatedMap<ClientId, List<ServiceRange>> announcements;
+
+    private boolean hasNewAnnouncement;
+
+    ServiceVersions(StateSpace space, Configurations configurations) {
+        this.configurations = configurations;
+        this.table = space.cell("services", Table.CODEC, Table.NONE);
+        this.announcements = space.map(
+                "announcements",
+                Codec.CLIENT,
+                Codec.message(AnnouncementProto.parser(), ServiceRange::encodeAll, ServiceRange::decodeAll));
+    }
+
+    Table table() {
+        return table.get();
+    }
+
+    boolean hasAnnounced(ClientId replica, List<ServiceRange> services) {
+        return services.equals(announcements.view().get(replica));
+    }
+
+    /** On a replica's announcement: it takes the place of that replica's last one, even if it names older versions. */
+    Reply announce(ClientId replica, AnnouncementProto announcement) {
+        if (announcement.getSerializedSize() > ANNOUNCEMENT_BYTES_MAX) {
+            return Reply.malformed("expected an announcement of at most " + ANNOUNCEMENT_BYTES_MAX + " bytes");
+        }
+        try {
+            announcements.put(replica, ServiceRange.decodeAll(announcement));
+        } catch (IllegalArgumentException e) {
+            return Reply.malformed("expected services by ascending tag, each with a digest and ascending versions");
+        }
+        hasNewAnnouncement = true;
+        return Reply.DONE;
+    }
+
+    /** On the authority's order, if Q voters have announced the version: it is in force from the next batch. */
+    Reply order(int tag, int version, long sequence) {
+        int current = table().version(tag);
+        if (version < 1 || version < current) {
+            return Reply.refused(
+                    HostStatus.UPGRADE_REFUSED,
+                    "expected a version from " + Math.max(1, current) + ", got " + version
+                            + ": a service never goes back");
+        } else if (version == current) {
+            return Reply.DONE;
+        }
+        List<Configuration> deciding = deciding(sequence);
+        Optional<ServiceRange> next = announced(deciding.get(0), tag)
+                .map(service -> wanted(service, version))
+                .filter(wanted -> table().isRecorded()
+                        && deciding.stream()
+                                .allMatch(each -> runners(each, wanted).count()
+                                        >= each.size().quorum()))
+                .findFirst();
+        next.ifPresent(wanted -> enter(wanted, deciding.get(0), sequence));
+        return next.isPresent()
+                ? Reply.DONE
+                : Reply.refused(
+                        HostStatus.UPGRADE_REFUSED,
+                        "expected " + deciding.get(0).size().quorum() + " voters that have announced version " + version
+                                + " of the service with tag " + tag + ": upgrade more replicas first");
+    }
+
+    /**
+     * After a batch with an announcement, or before a new configuration: switches every service of which all voters have
+     * announced a newer version.
+     */
+    void endBatch(long sequence, boolean isLastOfConfiguration) {
+        if (!hasNewAnnouncement && !isLastOfConfiguration) {
+            return;
+        }
+        hasNewAnnouncement = false;
+        List<Configuration> deciding = deciding(sequence);
+        List.copyOf(announcements.view().keySet()).stream()
+                .filter(key -> deciding.stream().allMatch(each -> each.seatOf(key) < 0))
+                .forEach(announcements::remove);
+        Configuration next = deciding.get(0);
+        if (!table().isRecorded()) {
+            recordFirstServices(next, sequence);
+        }
+        if (table().isRecorded()) {
+            announcementOf(next, next.voters().get(0)).forEach(service -> switchIfAllRun(service, deciding, sequence));
+        }
+    }
+
+    /** On Q voters that announce the same services with the same oldest versions: those are in force. */
+    private void recordFirstServices(Configuration configuration, long sequence) {
+        List<List<ServiceRange>> lists = configuration.voters().stream()
+                .flatMap(seat -> configuration.key(seat).flatMap(announcements::get).stream())
+                .map(services -> services.stream()
+                        .map(service -> service.at(service.oldest(), ImmutableSortedSet.of()))
+                        .toList())
+                .toList();
+        lists.stream()
+                .filter(first -> Collections.frequency(lists, first)
+                        >= configuration.size().quorum())
+                .findFirst()
+                .ifPresent(first -> {
+                    table.set(new Table(true, ImmutableSortedMap.of()));
+                    first.forEach(service -> enter(service, configuration, sequence));
+                });
+    }
+
+    private void switchIfAllRun(ServiceRange service, List<Configuration> deciding, long sequence) {
+        int version = deciding.stream()
+                .flatMap(each -> announced(each, service.tag()))
+                .mapToInt(ServiceRange::newest)
+                .reduce(service.newest(), Math::min);
+        ServiceRange wanted = wanted(service, version);
+        if (version > table().version(service.tag())
+                && deciding.stream()
+                        .allMatch(each ->
+                                runners(each, wanted).count() == each.size().n())) {
+            enter(wanted, deciding.get(0), sequence);
+        }
+    }
+
+    /** A version of the service under this tag. A service in force keeps its name, its configuration and its collections. */
+    private ServiceRange wanted(ServiceRange announced, int version) {
+        return table().find(announced.tag())
+                .map(current -> current.service().at(version, current.service().collections()))
+                .orElseGet(() -> announced.at(version, ImmutableSortedSet.of()));
+    }
+
+    /**
+     * The version comes into force with the collections that all its announcers declare. If all of them have a newer
+     * version too, their collections may belong to that one, so none is added.
+     */
+    private void enter(ServiceRange wanted, Configuration configuration, long sequence) {
+        List<ServiceRange> runners = runners(configuration, wanted).toList();
+        ServiceRange shared = runners.stream().anyMatch(runner -> runner.newest() == wanted.newest())
+                ? runners.stream().reduce(ServiceRange::sharedWith).orElseThrow()
+                : wanted;
+        table.set(table().with(wanted.at(wanted.newest(), shared.collections()), sequence + 1));
+    }
+
+    /** The configuration of the next batch, and the newest ordered one. A switch must leave both able to run. */
+    private List<Configuration> deciding(long sequence) {
+        return List.of(configurations.at(sequence + 1), configurations.chain().newest());
+    }
+
+    private List<ServiceRange> announcementOf(Configuration configuration, int seat) {
+        return configuration.key(seat).flatMap(announcements::get).orElse(List.of());
+    }
+
+    /** The ranges that the voters have announced under a tag, one a voter at most. */
+    private Stream<ServiceRange> announced(Configuration configuration, int tag) {
+        return configuration.voters().stream()
+                .flatMap(seat -> announcementOf(configuration, seat).stream())
+                .filter(service -> service.tag() == tag);
+    }
+
+    private Stream<ServiceRange> runners(Configuration configuration, ServiceRange wanted) {
+        return announced(configuration, wanted.tag()).filter(service -> service.covers(wanted));
+    }
+
+    /** How one of this replica's own services stands after a sequence, under a table that is in force here. */
+    ServiceStatus status(ServiceRange own, Table inForce, long sequence) {
+        int version = inForce.version(own.tag());
+        ServiceRange wanted = wanted(own, own.newest());
+        Function<Configuration, Stream<Integer>> lacking = each -> each.voters().stream()
+                .filter(seat -> announcementOf(each, seat).stream().noneMatch(service -> service.covers(wanted)));
+        return new ServiceStatus(
+                own.tag(),
+                own.name(),
+                own.oldest(),
+                own.newest(),
+                version,
+                inForce.find(own.tag()).map(InForce::since).orElse(0L),
+                version == own.newest()
+                        ? List.of()
+                        : deciding(sequence).stream()
+                                .flatMap(lacking)
+                                .distinct()
+                                .sorted()
+                                .toList());
+    }
+}

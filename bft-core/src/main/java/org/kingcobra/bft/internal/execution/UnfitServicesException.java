@@ -1,0 +1,19 @@
+package org.kingcobra.bft.internal.execution;
+
+/**
+ * A replica's code cannot continue the group's history: it lacks a version in force, or answers its own log differently.
+ * The replica must stop and keep its files. The message says what to do.
+ */
+public final class UnfitServicesException extends RuntimeException {
+    private final boolean lacksVersion;
+
+    public UnfitServicesException(String message, boolean lacksVersion) {
+        super(message);
+        this.lacksVersion = lacksVersion;
+    }
+
+    /** Whether the mounts say so themselves. Otherwise their code has changed without a new version. */
+    public boolean lacksVersion() {
+        return lacksVersion;
+    }
+}

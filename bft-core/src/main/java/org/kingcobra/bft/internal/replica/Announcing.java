@@ -1,0 +1,46 @@
+package org.kingcobra.bft.internal.replica;
+
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.model.ClientId;
+
+/** A replica's part in upgrades: it announces its mounts until the group has recorded them (rule 19). */
+final class Announcing {
+    private final ReplicaIo io;
+    private final OrderingReplica order;
+    private final ClientId key;
+    private final long periodMicros;
+    private boolean isRecorded;
+    private long againMicros = Long.MAX_VALUE;
+
+    Announcing(ReplicaConfig config, ReplicaIo io, OrderingReplica order) {
+        this.io = io;
+        this.order = order;
+        this.key = config.replica().identity().id();
+        this.periodMicros = config.order().statusMicros();
+    }
+
+    /** The state has changed. */
+    void read(ReplicaHost host) {
+        isRecorded = !host.lacksAnnouncement(key);
+    }
+
+    /** Whether its state holds the announcement of its present mounts. */
+    boolean isRecorded() {
+        return isRecorded;
+    }
+
+    /** If this replica votes and its state holds another announcement, or none: submit one in each status period. */
+    void announce(ReplicaHost host, long nowMicros) {
+        if (isRecorded || !order.takesPart() || order.isDiverged()) {
+            againMicros = Long.MAX_VALUE;
+        } else if (againMicros == Long.MAX_VALUE || nowMicros >= againMicros) {
+            againMicros = nowMicros + periodMicros;
+            io.rejoin(host.announcement(), host.firstFreeOperation(key));
+        }
+    }
+
+    long nextWakeMicros() {
+        return againMicros;
+    }
+}

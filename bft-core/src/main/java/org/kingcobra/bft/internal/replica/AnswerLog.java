@@ -1,0 +1,56 @@
+package org.kingcobra.bft.internal.replica;
+
+import java.util.List;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.log.WriteBarrier;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.model.Digest;
+
+/** Logs what a replica answers, and compares a replay with that log. So changed code never signs a second answer. */
+final class AnswerLog {
+    private final WriteBarrier barrier;
+    /** The answers of earlier runs that are not replayed yet, by sequence. */
+    private final TreeMap<Long, LogRecord.Executed> earlier = new TreeMap<>();
+
+    /** @param executed the sequence of the state that the replica starts with */
+    AnswerLog(List<LogRecord> records, long executed, WriteBarrier barrier) {
+        this.barrier = barrier;
+        for (LogRecord entry : records) {
+            if (entry instanceof LogRecord.Executed answered && answered.sequence() > executed) {
+                earlier.put(answered.sequence(), answered);
+            }
+        }
+    }
+
+    boolean hasUnreplayed() {
+        return !earlier.isEmpty();
+    }
+
+    /** The group's state has replaced this replica's, so its earlier answers bind it no longer. */
+    void restored() {
+        earlier.clear();
+    }
+
+    /**
+     * To be called before the answers leave. A record that began at another chain head is of a run that had diverged, and
+     * whose state was replaced since. It says nothing about this run.
+     *
+     * @throws UnfitServicesException if an earlier run answered the same batch differently
+     */
+    void add(Digest previousHead, Execution execution) {
+        long sequence = execution.sequence();
+        LogRecord.Executed before = earlier.remove(sequence);
+        if (before == null || !before.previousHead().equals(previousHead)) {
+            barrier.append(new LogRecord.Executed(sequence, previousHead, execution.chainHead()));
+        } else if (!before.chainHead().equals(execution.chainHead())) {
+            throw new UnfitServicesException(
+                    "its services answer batch " + sequence
+                            + " differently than this replica did before: they have changed without a new version, or are not"
+                            + " deterministic. Its files are kept: start the release that gave those answers. If that release was"
+                            + " wrong at this replica alone, move its folder away, so that it fetches the group's state",
+                    /* lacksVersion= */ false);
+        }
+    }
+}

@@ -1,0 +1,379 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedHost.CHECK;
+import static org.kingcobra.bft.internal.execution.GovernedHost.GENESIS;
+import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+import static org.kingcobra.bft.internal.execution.Shop.BILLING;
+import static org.kingcobra.bft.internal.execution.Shop.NEW;
+import static org.kingcobra.bft.internal.execution.Shop.OLD;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.wire.AnnouncementProto;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.ServiceProto;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/** The rules by which a group switches the versions of its services. The host under test has the newest release. */
+class ServiceVersionsTest {
+    private static final Identity CLIENT = ServiceHarness.identity("client");
+
+    private final GovernedHost group = new GovernedHost();
+
+    ServiceVersionsTest() {
+        group.host = host(NEW, BILLING);
+    }
+
+    private static ReplicaHost host(Mount... mounts) {
+        return ReplicaHost.upgradable(
+                GENESIS, CHECK, List.of(mounts), new HostRules(GovernedHost.WINDOW, 10), Ed25519.fastest());
+    }
+
+    private Reply announce(int seat, Mount... mounts) {
+        return group.order(KEYS.get(seat), host(mounts).announcement());
+    }
+
+    private void announce(List<Integer> seats, Mount... mounts) {
+        seats.forEach(seat -> announce(seat, mounts).orThrow());
+    }
+
+    private void beginWithTheOldRelease() {
+        announce(List.of(0, 1, 2, 3), OLD);
+    }
+
+    private ByteString command(int tag, String words) {
+        return group.envelope(CLIENT, tag, ByteString.copyFromUtf8(words));
+    }
+
+    private Reply send(int tag, String words) {
+        return group.order(command(tag, words));
+    }
+
+    private Reply order(int tag, int version) {
+        return group.order(AUTHORITY, AuthorityCommands.upgrade(tag, version));
+    }
+
+    private ServiceStatus shop() {
+        return group.host.services().get(0);
+    }
+
+    private List<Reply> orderTogether(ByteString... envelopes) {
+        List<byte[]> batch =
+                List.of(envelopes).stream().map(ByteString::toByteArray).toList();
+        return group.host.apply(DecidedBatch.wrapping(group.host.sequence() + 1, batch)).leaves().stream()
+                .map(answer -> EnvelopeAnswer.parse(answer.leaf())
+                        .orElseThrow()
+                        .replies()
+                        .get(0))
+                .toList();
+    }
+
+    private ReplicaHost restored(Mount... mounts) throws MalformedStateException {
+        ReplicaHost other = host(mounts);
+        other.restore(group.host.snapshot());
+        assertEquals(group.host.snapshot(), other.snapshot());
+        return other;
+    }
+
+    private static void assertUnfit(String reason, Executable action) {
+        String message = String.valueOf(
+                assertThrows(UnfitServicesException.class, action).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void theFirstServicesAreThoseOnWhichAQuorumAgreesInTheirOldestVersion() {
+        announce(3, BILLING).orThrow();
+        announce(List.of(0, 1), NEW);
+        expect(HostStatus.UNKNOWN_SERVICE, send(Shop.TAG, "add"));
+        announce(2, NEW).orThrow();
+        assertEquals("1", send(Shop.TAG, "add").text());
+        assertEquals(
+                List.of(1, 0),
+                group.host.services().stream()
+                        .map(ServiceStatus::versionInForce)
+                        .toList());
+    }
+
+    @Test
+    void aGroupThatBeginsWithMixedReleasesKeepsTheOldOne() throws MalformedStateException {
+        announce(List.of(0, 1, 2), NEW);
+        send(Shop.TAG, "add").orThrow();
+        assertEquals(1, restored(OLD).services().get(0).versionInForce());
+    }
+
+    @Test
+    void aVersionComesIntoForceWithTheBatchAfterTheLastVotersAnnouncement() {
+        beginWithTheOldRelease();
+        announce(List.of(0, 1, 3), NEW);
+        assertEquals(List.of(2), shop().awaitedVoters());
+        ByteString last =
+                group.envelope(KEYS.get(2), HostCommands.TAG, host(NEW).announcement());
+        expect(
+                HostStatus.MALFORMED_COMMAND,
+                orderTogether(last, command(Shop.TAG, "price")).get(1));
+        assertEquals(new ServiceStatus(Shop.TAG, "shop", 1, 2, 2, group.host.sequence() + 1, List.of()), shop());
+        assertEquals("1", send(Shop.TAG, "price").text());
+    }
+
+    @Test
+    void readsAndAgreedTimeSeeTheVersionInForce() {
+        beginWithTheOldRelease();
+        List.of(0, 1).forEach(seat -> group.order(KEYS.get(seat), HostCommands.clockReading(5)));
+        assertEquals(
+                "version 1 at 0", group.host.read(Shop.TAG, ByteString.EMPTY).text());
+        announce(List.of(0, 1, 2, 3), NEW);
+        List.of(0, 1).forEach(seat -> group.order(KEYS.get(seat), HostCommands.clockReading(7)));
+        assertEquals(
+                "version 2 at 7", group.host.read(Shop.TAG, ByteString.EMPTY).text());
+    }
+
+    @Test
+    void bothReleasesHaveEqualStatesUntilTheSwitchAndThenTheOldOneStops() throws MalformedStateException {
+        beginWithTheOldRelease();
+        announce(List.of(0, 1, 2), NEW, BILLING);
+        ReplicaHost old = restored(OLD);
+        for (ByteString envelope :
+                List.of(command(Shop.TAG, "add"), command(Shop.TAG, "price"), command(BILLING.tag(), "add"))) {
+            old.apply(DecidedBatch.wrapping(old.sequence() + 1, List.of(envelope.toByteArray())));
+            group.order(envelope);
+            assertEquals(group.host.snapshot(), old.snapshot());
+        }
+        ByteString order = group.envelope(
+                AUTHORITY,
+                HostCommands.TAG,
+                AuthorityCommands.upgrade(Shop.TAG, 2).in(0));
+        assertUnfit(
+                "version 2 of the service shop from batch " + (old.sequence() + 2)
+                        + ", but this replica runs only version 1",
+                () -> old.apply(DecidedBatch.wrapping(old.sequence() + 1, List.of(order.toByteArray()))));
+    }
+
+    @Test
+    void aStateIsRestoredOnlyByMountsThatRunAllItsServices() throws MalformedStateException {
+        beginWithTheOldRelease();
+        assertUnfit("runs only version 2", () -> restored(NEW.withVersions(2, 2)));
+        assertUnfit(
+                "another configuration",
+                () -> restored(new Mount(Shop.TAG, "shop", OLD.factory(), ByteString.copyFromUtf8("other"))));
+        assertUnfit(
+                "collections [stock]",
+                () -> restored(new Mount(Shop.TAG, "shop", space -> (command, context) -> Reply.DONE)));
+        announce(List.of(0, 1, 2, 3), NEW, BILLING);
+        send(Shop.TAG, "price").orThrow();
+        assertUnfit("runs only version 1", () -> restored(OLD, BILLING));
+        assertUnfit("does not mount it under tag 2", () -> restored(NEW));
+        group.host = restored(NEW.withVersions(2, 3), BILLING);
+        assertEquals("2", send(Shop.TAG, "price").text());
+    }
+
+    @Test
+    void aReplicaThatIsRolledBackHoldsTheSwitchUpAgain() {
+        beginWithTheOldRelease();
+        announce(List.of(0, 1, 2), NEW);
+        announce(0, OLD).orThrow();
+        announce(3, NEW).orThrow();
+        assertEquals(List.of(1, List.of(0)), List.of(shop().versionInForce(), shop().awaitedVoters()));
+    }
+
+    @Test
+    void aLeaderCannotBringBackARetractedAnnouncement() {
+        beginWithTheOldRelease();
+        announce(List.of(1, 2, 3), NEW);
+        EnvelopeSigner signer = new EnvelopeSigner(GENESIS.groupId(), KEYS.get(0));
+        ByteString withheld = signer.sign(
+                100,
+                100,
+                List.of(new RequestedOperation(HostCommands.TAG, host(NEW).announcement())));
+        group.order(signer.sign(
+                        101,
+                        100,
+                        List.of(new RequestedOperation(
+                                HostCommands.TAG, host(OLD).announcement()))))
+                .orThrow();
+        expect(HostStatus.UPGRADE_REFUSED, group.order(withheld));
+        assertEquals(1, shop().versionInForce());
+    }
+
+    @Test
+    void aVersionNeverGoesBack() {
+        announce(List.of(0, 1, 2, 3), NEW);
+        announce(List.of(0, 1, 2, 3), OLD);
+        expect(HostStatus.UPGRADE_REFUSED, order(Shop.TAG, 1));
+        assertEquals(2, shop().versionInForce());
+    }
+
+    @Test
+    void aFaultyReplicaCanHoldASwitchUpButCannotForceOne() {
+        beginWithTheOldRelease();
+        announce(0, NEW.withVersions(1, 99), BILLING).orThrow();
+        expect(HostStatus.UPGRADE_REFUSED, order(Shop.TAG, 2));
+        announce(0, NEW.withVersions(99, 99)).orThrow();
+        announce(List.of(1, 2, 3), NEW);
+        assertEquals(List.of(0), shop().awaitedVoters());
+        expect(HostStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(1), AuthorityCommands.upgrade(Shop.TAG, 2)));
+        expect(HostStatus.UPGRADE_REFUSED, order(Shop.TAG, 99));
+        order(Shop.TAG, 2).orThrow();
+        assertEquals(2, shop().versionInForce());
+        order(Shop.TAG, 2).orThrow();
+    }
+
+    @Test
+    void aFaultyReplicaCannotChooseWhatTheAuthorityAdds() {
+        beginWithTheOldRelease();
+        announce(0, OLD, new Mount(BILLING.tag(), "other", BILLING.factory())).orThrow();
+        announce(List.of(1, 2, 3), OLD, BILLING);
+        expect(HostStatus.UNKNOWN_SERVICE, send(BILLING.tag(), "add"));
+        order(BILLING.tag(), 1).orThrow();
+        assertEquals("1", send(BILLING.tag(), "add").text());
+    }
+
+    @Test
+    void announcementsOfClientsAndMalformedOnesChangeNothing() {
+        beginWithTheOldRelease();
+        expect(HostStatus.NOT_A_REPLICA, group.order(CLIENT, host(NEW).announcement()));
+        ServiceProto valid = ServiceRange.of(OLD, List.of()).encode();
+        for (List<ServiceProto> services : List.of(
+                List.of(valid, valid),
+                List.of(valid.toBuilder().setTag(0).build()),
+                List.of(valid.toBuilder().setOldestVersion(-1).build()),
+                List.of(valid.toBuilder().clearConfiguration().build()),
+                List.of(valid.toBuilder()
+                        .setName("x".repeat(ServiceVersions.ANNOUNCEMENT_BYTES_MAX))
+                        .build()))) {
+            HostCommand command = HostCommand.newBuilder()
+                    .setAnnounce(AnnouncementProto.newBuilder().addAllServices(services))
+                    .build();
+            expect(HostStatus.MALFORMED_COMMAND, group.order(KEYS.get(0), command.toByteString()));
+        }
+        assertEquals(List.of(0, 1, 2, 3), shop().awaitedVoters());
+    }
+
+    @Test
+    void anOrderWaitsForEnoughKeysOfTheAuthority() {
+        beginWithTheOldRelease();
+        announce(List.of(1, 2, 3), NEW);
+        group.change(AuthorityCommands.transferTo(new Authority(List.of(AUTHORITY.id(), CLIENT.id()), 2)));
+        expect(HostStatus.APPROVAL_RECORDED, order(Shop.TAG, 2));
+        assertEquals(1, shop().versionInForce());
+        group.order(CLIENT, AuthorityCommands.upgrade(Shop.TAG, 2)).orThrow();
+        assertEquals(2, shop().versionInForce());
+    }
+
+    @Test
+    void aNewKeyMustAnnounceForItself() {
+        beginWithTheOldRelease();
+        announce(List.of(0, 1, 3), NEW);
+        group.change(AuthorityCommands.replace(3, KEYS.get(4).id(), ""));
+        announce(2, NEW).orThrow();
+        assertEquals(List.of(3), shop().awaitedVoters());
+        assertTrue(group.host.lacksAnnouncement(KEYS.get(3).id()));
+        announce(4, NEW).orThrow();
+        assertEquals(2, shop().versionInForce());
+    }
+
+    @Test
+    void theRemovalOfTheLastOldVoterEndsTheWaitAndALearnerHoldsNothingUp() {
+        beginWithTheOldRelease();
+        group.change(AuthorityCommands.add(4, KEYS.get(4).id(), ""));
+        announce(List.of(0, 1, 2), NEW);
+        assertEquals(List.of(3), shop().awaitedVoters());
+        group.change(AuthorityCommands.remove(3, true));
+        assertEquals(2, shop().versionInForce());
+        assertEquals(group.host.membership().configuredAt(), shop().sinceSequence());
+    }
+
+    @Test
+    void aCollectionWithoutANewVersionJoinsTheStateWhenItIsUsed() throws MalformedStateException {
+        Mount gained = new Mount(Shop.TAG, "shop", space -> {
+            var unused = Shop.adding(space, 1);
+            var notes = space.map("notes", Codec.STRING, Codec.LONG);
+            return (command, context) -> {
+                notes.put("tea", 1L);
+                return Reply.DONE;
+            };
+        });
+        beginWithTheOldRelease();
+        group.host = restored(gained);
+        assertFalse(group.host.snapshot().byCollection().containsKey("shop/notes"));
+        send(Shop.TAG, "note").orThrow();
+        assertTrue(restored(gained).snapshot().byCollection().containsKey("shop/notes"));
+        assertThrows(MalformedStateException.class, () -> restored(OLD));
+    }
+
+    @Test
+    void aCollectionCannotBeDeclaredByACommandNorChosenByTheVersion() throws MalformedStateException {
+        Mount late = new Mount(Shop.TAG, "shop", space -> (command, context) -> {
+            space.map("late", Codec.STRING, Codec.LONG).put("tea", 1L);
+            return Reply.DONE;
+        });
+        group.host = host(late);
+        announce(List.of(0, 1, 2), late);
+        expect(HostStatus.SERVICE_FAILED, send(Shop.TAG, "switch"));
+        restored(late);
+        assertThrows(
+                IllegalStateException.class,
+                () -> host(new Mount(Shop.TAG, "shop", space -> Shop.adding(space, space.version()))));
+    }
+
+    @Test
+    void aStateMachineLearnsTheVersionBeforeItIsCalled() {
+        List<String> calls = new ArrayList<>();
+        Mount machine = Mount.of(() -> new Recorder(calls)).withVersions(1, 2);
+        ServiceHarness harness = ServiceHarness.with(machine);
+        harness.switchTo(machine.tag(), 1);
+        IntStream.range(0, 2).forEach(unused -> harness.execute(CLIENT, machine.tag(), ByteString.EMPTY));
+        harness.switchTo(machine.tag(), 2);
+        harness.execute(CLIENT, machine.tag(), ByteString.EMPTY);
+        harness.restoredCopy();
+        assertEquals(List.of("version 1", "apply", "apply", "version 2", "apply", "version 2", "restore"), calls);
+        assertThrows(IllegalArgumentException.class, () -> harness.switchTo(machine.tag(), 1));
+    }
+
+    private record Recorder(List<String> calls) implements StateMachine {
+        @Override
+        public void setVersion(int version) {
+            calls.add("version " + version);
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            calls.add("apply");
+            return Reply.DONE;
+        }
+
+        @Override
+        public ByteString snapshot() {
+            return ByteString.EMPTY;
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {
+            calls.add("restore");
+        }
+    }
+}

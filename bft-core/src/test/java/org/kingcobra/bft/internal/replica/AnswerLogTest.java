@@ -1,0 +1,58 @@
+package org.kingcobra.bft.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.log.WriteBarrier;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.model.Digest;
+
+class AnswerLogTest {
+    private final Bench bench = new Bench(4);
+    private final Bench.Seat changed = bench.seat(3);
+
+    AnswerLogTest() {
+        IntStream.range(0, 4).forEach(seat -> bench.seat(seat).start(Durability.DURABLE));
+    }
+
+    @Test
+    void aReplayThatDiffersAnswersNothing() {
+        bench.ask(3);
+        changed.crash(100);
+        changed.executed.clear();
+        changed.miscounts = true;
+        assertThrows(UnfitServicesException.class, () -> changed.start(Durability.DURABLE));
+        assertEquals(List.of(), changed.executed);
+    }
+
+    @Test
+    void anAnswerFromBeforeARepairOfTheStateBindsNoReplay() {
+        changed.crash(100);
+        Digest diverged = Digest.hasher().add(1).digest();
+        List<LogRecord> records = List.of(new LogRecord.Executed(5, diverged, diverged));
+        WriteBarrier barrier = changed.read(Durability.DURABLE).orElseThrow().barrier();
+        Execution replay = new Execution(5, Digest.ZERO, List.of(), new MerkleTree(List.of()));
+        new AnswerLog(records, 4, barrier).add(Digest.ZERO, replay);
+        assertThrows(UnfitServicesException.class, () -> new AnswerLog(records, 4, barrier).add(diverged, replay));
+    }
+
+    @Test
+    void aReplicaThatDivergedAndWasRepairedStartsAgain() {
+        changed.miscounts = true;
+        bench.ask(2);
+        changed.miscounts = false;
+        bench.ask(5);
+        bench.pass(2_000_000);
+        assertEquals(List.of(4L), changed.diverged);
+        changed.crash(100);
+        changed.start(Durability.DURABLE);
+        assertEquals(bench.seat(0).chainHead(), changed.chainHead());
+    }
+}
