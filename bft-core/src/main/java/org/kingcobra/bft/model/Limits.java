@@ -11,6 +11,12 @@ public final class Limits {
     /** What each further operation adds to an envelope beside its payload, rounded up. */
     public static final int OPERATION_OVERHEAD_BYTES = 16;
 
+    /** The largest envelope that a replica signs. Its largest command announces its services. */
+    public static final int REPLICA_ENVELOPE_BYTES_MAX = 48 << 10;
+
+    /** The most operations in an envelope that a replica signs. They are not metered. */
+    public static final int REPLICA_ENVELOPE_OPERATIONS_MAX = 16;
+
     /** The most operations in one envelope. */
     public static final int ENVELOPE_OPERATIONS_MAX = 8_192;
 

@@ -67,8 +67,14 @@ final class BatchExecution {
         IntFunction<Reply> ofClient = parts.permits(envelope.client())
                 ? index -> run(envelope, index, share)
                 : index -> Reply.refused(HostStatus.CLIENT_NOT_PERMITTED);
-        EnvelopeExecution execution =
-                new EnvelopeExecution(envelope, window, isReplica ? index -> runUnmetered(envelope, index) : ofClient);
+        EnvelopeExecution execution = new EnvelopeExecution(
+                envelope,
+                window,
+                index -> isReplica
+                                && HostCommands.isReplicaCommand(
+                                        envelope.operations().get(index))
+                        ? runUnmetered(envelope, index)
+                        : ofClient.apply(index));
         List<Reply> replies = execution.replies(this::hasRoomAfter);
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(HostStatus.AHEAD);
@@ -84,7 +90,7 @@ final class BatchExecution {
                 && answerBytes + resultBytes < parts.rules().batchAnswerBytesMax();
     }
 
-    /** What falls due at a replica's clock reading is charged to nobody. */
+    /** A replica's own commands never wait for work to be left, and work that falls due at a clock reading is charged to nobody. */
     private Reply runUnmetered(Envelope envelope, int index) {
         parts.journal().work().start(Long.MAX_VALUE);
         return execute(envelope, index);

@@ -256,7 +256,7 @@ final class Configurations {
             return Reply.refused(HostStatus.CHANGE_PENDING);
         }
         links.put(link.configuration().number(), isComplete ? signed : link);
-        if (isComplete) { // A replica's command is not metered, so nothing takes it back after this point.
+        if (isComplete) { // An endorsement is not metered, so nothing takes it back after this point.
             memberships.set(memberships.get().reconfigured(now, link.configuration(), command.sequence(), rules));
             chain = chain.trusting(List.of(signed));
         }

@@ -29,14 +29,24 @@ import org.kingcobra.bft.model.Wire;
 public final class EnvelopeCheck implements EnvelopeReader {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra envelope 1");
 
-    private static final String UNSIGNED = "expected a signature of the client that is named";
+    /** The reason for an envelope whose signature is invalid. */
+    public static final String UNSIGNED = "expected a signature of the client that is named";
 
     private static final byte BODY_TAG = (SignedEnvelope.BODY_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
     private final Digest group;
     private final SignatureCheck signatures;
 
+    private final int bytesMax;
+
+    /** For a verifier that does not know the group's rules. It accepts the largest envelope that any group may have. */
     public EnvelopeCheck(Digest group, SignatureCheck signatures) {
+        this(group, signatures, Limits.ENVELOPE_BYTES_MAX);
+    }
+
+    /** @param bytesMax the group's largest envelope */
+    public EnvelopeCheck(Digest group, SignatureCheck signatures, int bytesMax) {
+        this.bytesMax = Math.min(bytesMax, Limits.ENVELOPE_BYTES_MAX);
         this.group = group;
         this.signatures = signatures;
     }
@@ -44,6 +54,35 @@ public final class EnvelopeCheck implements EnvelopeReader {
     /** What a client signs. */
     public static Digest signedDigest(ByteString body) {
         return Digest.hasher().addSized(DOMAIN).add(body).digest();
+    }
+
+    /**
+     * Whether the bytes can be an envelope of this client and of no other. It copies nothing and checks no signature, so a
+     * network thread can ask.
+     */
+    public static boolean names(ByteString bytes, ClientId client) {
+        try {
+            ByteString body = lastField(bytes, SignedEnvelope.BODY_FIELD_NUMBER);
+            return lastField(body, EnvelopeBody.CLIENT_FIELD_NUMBER).equals(client.key());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** A parser takes the last occurrence of a field, so this does too. */
+    private static ByteString lastField(ByteString message, int number) throws IOException {
+        CodedInputStream input = message.newCodedInput();
+        input.enableAliasing(true);
+        ByteString found = ByteString.EMPTY;
+        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+            int wireType = WireFormat.getTagWireType(tag);
+            if (WireFormat.getTagFieldNumber(tag) == number && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                found = input.readBytes();
+            } else if (wireType == WireFormat.WIRETYPE_START_GROUP || !input.skipField(tag)) {
+                return ByteString.EMPTY;
+            }
+        }
+        return found;
     }
 
     /**
@@ -81,8 +120,8 @@ public final class EnvelopeCheck implements EnvelopeReader {
     private record Form(SignedEnvelope signed, Envelope envelope) {}
 
     private Decoded<Form> form(ByteString bytes, Digest digest) {
-        if (bytes.size() > Limits.ENVELOPE_BYTES_MAX) {
-            return Decoded.invalid("expected at most " + Limits.ENVELOPE_BYTES_MAX + " bytes, got " + bytes.size());
+        if (bytes.size() > bytesMax) {
+            return Decoded.invalid("expected at most " + bytesMax + " bytes, got " + bytes.size());
         }
         try {
             CodedInputStream input =

@@ -12,6 +12,7 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.order.Roster;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
@@ -87,6 +88,26 @@ public final class HostCommands {
                 .setAnnounce(ServiceRange.encodeAll(services))
                 .build()
                 .toByteString();
+    }
+
+    /** Whether the operation is one of those by which a replica keeps the group running. A replica signs no others. */
+    static boolean isReplicaCommand(RequestedOperation operation) {
+        return switch (kindOf(operation)) {
+            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE -> true;
+            default -> false;
+        };
+    }
+
+    /** Not set for an operation of a service, and for malformed bytes. */
+    static HostCommand.CommandCase kindOf(RequestedOperation operation) {
+        try {
+            return operation.service() == TAG
+                    ? HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), operation.payload()))
+                            .getCommandCase()
+                    : HostCommand.CommandCase.COMMAND_NOT_SET;
+        } catch (InvalidProtocolBufferException e) {
+            return HostCommand.CommandCase.COMMAND_NOT_SET;
+        }
     }
 
     void beginBatch() {

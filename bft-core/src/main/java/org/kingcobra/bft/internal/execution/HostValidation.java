@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +18,7 @@ import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Wire;
+import org.kingcobra.bft.model.Limits;
 
 /**
  * External validity by the rules of a replica's host (rule 2). Two replicas give one verdict for a batch at a sequence,
@@ -49,6 +48,7 @@ public final class HostValidation implements Validation {
             isValid = isValid
                     && envelope.filter(valid -> digests.add(valid.digest())
                                     && valid.isPossibleAt(sequence)
+                                    && fitsRole(valid)
                                     && tellsNoClockTwice(valid, clocks)
                                     && !host.get().wasSpentFor(sequence, valid))
                             .isPresent();
@@ -56,25 +56,29 @@ public final class HostValidation implements Validation {
         return isValid ? Verdict.VALID : Verdict.INVALID;
     }
 
+    /**
+     * A replica's envelopes pass the limits of admission and the client policy, so they hold its own commands only, and are
+     * small. A request, a FORWARD and a PROPOSE all meet this rule, and that of {@link EnvelopeCheck} on the size.
+     */
+    private boolean fitsRole(Envelope envelope) {
+        return !host.get().isReplica(envelope.client())
+                || (envelope.bytes().size() <= Limits.REPLICA_ENVELOPE_BYTES_MAX
+                        && envelope.operations().size() <= Limits.REPLICA_ENVELOPE_OPERATIONS_MAX
+                        && envelope.operations().stream().allMatch(HostCommands::isReplicaCommand)
+                        && tellsNoClockTwice(envelope, new TreeSet<>()));
+    }
+
     /** At most one reading a replica and batch, so that no leader can play with their order (rule 12). */
     private boolean tellsNoClockTwice(Envelope envelope, Set<ClientId> clocks) {
         boolean isOnce = true;
         if (host.get().isReplica(envelope.client())) {
             for (Envelope.RequestedOperation operation : envelope.operations()) {
-                isOnce = isOnce && (!isClockReading(operation) || clocks.add(envelope.client()));
+                isOnce = isOnce
+                        && (HostCommands.kindOf(operation) != HostCommand.CommandCase.CLOCK_READING
+                                || clocks.add(envelope.client()));
             }
         }
         return isOnce;
-    }
-
-    private static boolean isClockReading(Envelope.RequestedOperation operation) {
-        try {
-            return operation.service() == HostCommands.TAG
-                    && HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), operation.payload()))
-                            .hasClockReading();
-        } catch (InvalidProtocolBufferException e) {
-            return false;
-        }
     }
 
     @Override
@@ -83,7 +87,10 @@ public final class HostValidation implements Validation {
         Set<ClientId> clocks = new LinkedHashSet<>();
         return waiting.only(i -> envelopes
                 .read(waiting.envelopes().get(i), waiting.digests().get(i))
-                .filter(valid -> isOpen(valid) && digests.add(valid.digest()) && tellsNoClockTwice(valid, clocks))
+                .filter(valid -> isOpen(valid)
+                        && fitsRole(valid)
+                        && digests.add(valid.digest())
+                        && tellsNoClockTwice(valid, clocks))
                 .isPresent());
     }
 
@@ -113,18 +120,19 @@ public final class HostValidation implements Validation {
         } else if (!isOpen(valid)) {
             return Applicant.refused(
                     "expected operation numbers that a client can have reached by now, got up to " + (valid.end() - 1));
-        } else if (!tellsNoClockTwice(valid, new LinkedHashSet<>())) { // it would be pending for ever, ahead of others
-            return Applicant.refused("expected one clock reading at most");
+        } else if (!fitsRole(valid)) {
+            return Applicant.refused(
+                    "expected a replica's key to sign only a few of its own commands, and one clock reading at most");
         }
         return new Applicant(Optional.of(valid.client()), "", !host.get().permits(valid.client()));
     }
 
     @Override
     public boolean isSpent(ByteString envelope, Digest digest) {
-        // Two readings can never be ordered once their signer has become a replica.
+        // A client's envelope can never be ordered once its key has become a replica's.
         return envelopes
                 .parse(envelope, digest)
-                .filter(known -> host.get().isSpent(known) || !tellsNoClockTwice(known, new TreeSet<>()))
+                .filter(known -> host.get().isSpent(known) || !fitsRole(known))
                 .isPresent();
     }
 

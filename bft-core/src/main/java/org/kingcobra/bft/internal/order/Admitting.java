@@ -17,7 +17,7 @@ public final class Admitting {
      */
     static final int OWN_OF_REPLICA_MAX = 16;
 
-    /** Envelopes of clients that the group does not serve. A few are ordered, so that these get a final refusal. */
+    /** Envelopes of clients that the group does not serve. A few are ordered, so that these get a final refusal. None is taken by FORWARD. */
     static final int STRANGERS_PER_SECOND = 4;
 
     private final PeerRateLimit strangers = new PeerRateLimit(STRANGERS_PER_SECOND, 1_000_000);
@@ -83,7 +83,7 @@ public final class Admitting {
         if (applicant.client().isEmpty()) {
             return Admission.refused(applicant.refusal());
         }
-        if (applicant.isStranger() && via == state.me && !strangers.take(via, 1, state.nowMicros)) {
+        if (applicant.isStranger() && (via != state.me || !strangers.take(via, 1, state.nowMicros))) {
             return Admission.busy("this client is not permitted");
         }
         PendingPool.Origin origin = new PendingPool.Origin(applicant.client().get(), via);

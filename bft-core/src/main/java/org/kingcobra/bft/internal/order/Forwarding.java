@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.OptionalLong;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * FORWARD: a follower passes on what the leader may never have seen, before it blames it (rule 7). Source: Castro and
@@ -100,7 +101,15 @@ final class Forwarding {
         return state.takesPart() && state.regencies.isSynced() && !state.leads();
     }
 
+    /** The leader takes no FORWARD of a client that the group does not serve. So that envelope must not count against it. */
     private void forward(List<ByteString> envelopes) {
-        envelopes.forEach(envelope -> state.send(state.regencies.leader(), new Message.Forward(envelope)));
+        for (ByteString envelope : envelopes) {
+            Digest digest = Digest.of(envelope);
+            if (state.validation.admits(envelope, digest).isStranger()) {
+                state.pool.remove(digest);
+            } else {
+                state.send(state.regencies.leader(), new Message.Forward(envelope));
+            }
+        }
     }
 }

@@ -217,7 +217,7 @@ final class PendingPool {
                 .count();
     }
 
-    private void remove(Digest envelope) {
+    void remove(Digest envelope) {
         Optional.ofNullable(pending.remove(envelope)).ifPresent(this::left);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,6 +19,9 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -201,5 +205,61 @@ class HostValidationTest {
         assertTrue(validation.answerToSpent(envelope, Admission.busy("")).isPresent());
         assertFalse(validation.answerToSpent(envelope, Admission.ANSWERED).isPresent());
         assertFalse(isAdmitted(forged()));
+    }
+
+    @Test
+    void anEnvelopeAboveTheGroupsLimitIsNeitherAdmittedNorVotedFor() {
+        ByteString envelope = envelope(ALICE, 1, 1);
+        Batch batch = Batch.of(List.of(envelope));
+        for (int excess : List.of(0, 1)) {
+            EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest(), envelope.size() - excess);
+            HostValidation limited = new HostValidation(new CheckedEnvelopes(check), () -> host);
+            assertEquals(
+                    excess == 0,
+                    limited.admits(envelope, Digest.of(envelope)).client().isPresent());
+            assertEquals(excess == 0 ? Verdict.VALID : Verdict.INVALID, limited.judge(batch, 1));
+        }
+    }
+
+    @Test
+    void aReplicasKeySignsOnlyAFewOfItsOwnCommands() {
+        Identity replica = REPLICAS.get(2);
+        RequestedOperation endorsement =
+                new RequestedOperation(HostCommands.TAG, HostCommands.endorse(Digest.ZERO.bytes()));
+        RequestedOperation read =
+                new RequestedOperation(HostCommands.TAG, HostCommands.read(Register.TAG, ByteString.EMPTY));
+        RequestedOperation padded = new RequestedOperation(
+                HostCommands.TAG,
+                HostCommands.endorse(ByteString.copyFrom(new byte[Limits.REPLICA_ENVELOPE_BYTES_MAX])));
+        RequestedOperation[] many = new RequestedOperation[Limits.REPLICA_ENVELOPE_OPERATIONS_MAX + 1];
+        Arrays.fill(many, endorsement);
+        assertTrue(isAdmitted(signed(replica, 1, 1, clock(10), endorsement)));
+        for (ByteString envelope : List.of(
+                envelope(replica, 1, 1),
+                signed(replica, 1, 1, clock(10), read),
+                signed(replica, 1, 1, padded),
+                signed(replica, 1, 1, many))) {
+            assertFalse(isAdmitted(envelope));
+            assertEquals(Verdict.INVALID, judge(1, envelope));
+            assertEquals(Batch.EMPTY, validation.proposable(Batch.of(List.of(envelope))));
+            assertTrue(validation.isSpent(envelope, Digest.of(envelope)), "a pending one must leave the pool");
+        }
+    }
+
+    @Test
+    void aSecondClientFieldCannotHideWhoseEnvelopeItIs() throws InvalidProtocolBufferException {
+        SignedEnvelope signed = SignedEnvelope.parseFrom(envelope(ALICE, 1, 1));
+        ClientId relay = ServiceHarness.identity("relay").id();
+        ByteString decoy =
+                EnvelopeBody.newBuilder().setClient(relay.key()).build().toByteString();
+        ByteString disguised = signed.toBuilder()
+                .setBody(decoy.concat(signed.getBody()))
+                .build()
+                .toByteString();
+        for (ByteString envelope : List.of(signed.toByteString(), disguised)) {
+            assertTrue(EnvelopeCheck.names(envelope, ALICE.id()));
+            assertFalse(EnvelopeCheck.names(envelope, relay));
+            assertFalse(EnvelopeCheck.names(envelope.substring(0, envelope.size() / 2), ALICE.id()));
+        }
     }
 }

@@ -7,13 +7,18 @@ import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
 import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Identity;
@@ -61,12 +66,7 @@ class PermittedClientsTest {
     @Test
     void aReplicaTakesFourEnvelopesOfStrangersASecond() {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
-        OrderingReplica replica = new OrderingReplica(
-                new OrderingReplica.Replica(
-                        Membership.first(group.host.configurations(), Ed25519.fastest()), 1, KEYS.get(1)),
-                OrderSettings.DEFAULT,
-                new HostValidation(new CheckedEnvelopes(CHECK), () -> group.host),
-                Incarnation.first(4));
+        OrderingReplica replica = replica(1);
         for (int i = 0; i < 10; i++) {
             replica.submit(depositForAlice(ALICE), i);
         }
@@ -74,5 +74,47 @@ class PermittedClientsTest {
         replica.submit(depositForAlice(AUTHORITY), 10);
         replica.submit(depositForAlice(ALICE), 1_000_000);
         assertEquals(6, replica.pendingEnvelopes());
+    }
+
+    @Test
+    void aPeerCannotForwardAStrangerPastThePolicy() {
+        group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
+        OrderingReplica leader = replica(0);
+        for (Identity client : List.of(ALICE, AUTHORITY)) {
+            leader.step(new Event.Received(3, new Message.Forward(depositForAlice(client))), 0);
+        }
+        assertEquals(1, leader.pendingEnvelopes());
+    }
+
+    /** Otherwise it would suspect a correct leader that refuses the FORWARD. */
+    @Test
+    void aFollowerDropsThePendingEnvelopeOfAClientThatLostItsPermit() {
+        OrderingReplica follower = replica(1);
+        follower.submit(depositForAlice(ALICE), 0);
+        follower.submit(depositForAlice(AUTHORITY), 0);
+        group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
+        follower.step(new Event.Tick(), OrderSettings.DEFAULT.leaderTimeoutMicros() / 2);
+        assertEquals(1, follower.pendingEnvelopes());
+    }
+
+    @Test
+    void thePolicyMakesNoBatchInvalid() {
+        group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
+        assertEquals(
+                Validation.Verdict.VALID,
+                validation().judge(Batch.of(List.of(depositForAlice(ALICE))), group.host.sequence() + 1));
+    }
+
+    private HostValidation validation() {
+        return new HostValidation(new CheckedEnvelopes(CHECK), () -> group.host);
+    }
+
+    private OrderingReplica replica(int seat) {
+        return new OrderingReplica(
+                new OrderingReplica.Replica(
+                        Membership.first(group.host.configurations(), Ed25519.fastest()), seat, KEYS.get(seat)),
+                OrderSettings.DEFAULT,
+                validation(),
+                Incarnation.first(4));
     }
 }
