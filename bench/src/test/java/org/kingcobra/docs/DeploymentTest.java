@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,6 +131,33 @@ class DeploymentTest {
         assertEquals(
                 issuer.getMetadata().getName(),
                 pod.getVolumes().get(2).getCsi().getVolumeAttributes().get("csi.cert-manager.io/issuer-name"));
+    }
+
+    @Test
+    void thePolicyOpensEachPortOfAReplicaToNamedSourcesOnly() throws IOException {
+        var policy = ((NetworkPolicy)
+                        parse(text("network-policy.yaml"), NetworkPolicy.class).get(0))
+                .getSpec();
+        var pod = ((StatefulSet)
+                        parse(text("replicas.yaml"), Service.class, PodDisruptionBudget.class, StatefulSet.class)
+                                .get(2))
+                .getSpec()
+                .getTemplate();
+        assertEquals(pod.getMetadata().getLabels(), policy.getPodSelector().getMatchLabels());
+        assertEquals(
+                pod.getSpec().getContainers().get(0).getPorts().stream()
+                        .map(port -> port.getName())
+                        .toList(),
+                policy.getIngress().stream()
+                        .flatMap(rule -> rule.getPorts().stream())
+                        .map(port -> port.getPort().getStrVal())
+                        .toList());
+        assertTrue(
+                policy.getIngress().stream().noneMatch(rule -> rule.getFrom().isEmpty()),
+                "an empty list admits everybody");
+        assertEquals(
+                policy.getPodSelector(),
+                policy.getIngress().get(0).getFrom().get(0).getPodSelector());
     }
 
     @Test
