@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A group on several machines, as its {@code group.yaml} describes it (docs/network.md). It holds no secret.
@@ -48,6 +51,9 @@ public record GroupConfig(
 
     /** The environment variable with the password of the key files. Without it, file permissions alone protect them. */
     public static final String PASSWORD_VARIABLE = "KINGCOBRA_KEY_PASSWORD";
+
+    private static final String BUILT_IN_PASSWORD = "kingcobra";
+    private static final Logger LOG = LoggerFactory.getLogger(GroupConfig.class);
 
     /**
      * Limits that decide what a batch executes. They are fixed for the life of a group.
@@ -142,7 +148,9 @@ public record GroupConfig(
     /** Reads a {@link #keyFile}. Throws {@link GroupStartException} if it is missing or the password is wrong. */
     public Identity identity(String name) {
         try {
-            return KeyFiles.read(keyFile(name), password());
+            Identity identity = KeyFiles.read(keyFile(name), password());
+            passwordWarning(name).ifPresent(LOG::warn);
+            return identity;
         } catch (KeyFiles.KeyFileException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
@@ -160,10 +168,20 @@ public record GroupConfig(
         }
     }
 
+    /** The warning for a key file that is read or written without a password of its own; empty if there is one. */
+    public Optional<String> passwordWarning(String name) {
+        return Arrays.equals(password(), BUILT_IN_PASSWORD.toCharArray())
+                ? Optional.of(keyFile(name) + " has no password of its own, so anybody with a copy can sign with it."
+                        + " Set one with 'keytool -storepasswd -storepass " + BUILT_IN_PASSWORD
+                        + " -keystore FILE', and pass it in "
+                        + PASSWORD_VARIABLE)
+                : Optional.empty();
+    }
+
     private static char[] password() {
         return Optional.ofNullable(System.getenv(PASSWORD_VARIABLE))
                 .filter(given -> !given.isEmpty())
-                .orElse("kingcobra")
+                .orElse(BUILT_IN_PASSWORD)
                 .toCharArray();
     }
 

@@ -75,6 +75,10 @@ final class InitCommand implements Callable<Integer> {
                 .forEach((id, address) -> out.print("replica " + id + " at " + address + " needs that file and "
                         + config.keyFile("replica-" + id) + "\n"));
         out.print("client keys: " + String.join(", ", config.clients().keySet()) + "\n");
+        config.passwordWarning(GroupConfig.AUTHORITY)
+                .ifPresent(warning -> spec.commandLine()
+                        .getErr()
+                        .println("kingcobra: " + warning + ". The same holds for the other key files"));
         return ExitCode.OK;
     }
 

@@ -92,6 +92,7 @@ final class ReconfigureCommand implements Callable<Integer> {
             config.saveIdentity(name, identity);
             return identity;
         });
+        config.passwordWarning(name).ifPresent(this::warn);
         spec.commandLine()
                 .getOut()
                 .print(HexFormat.of().formatHex(made.id().key().toByteArray()) + "\n");
@@ -249,7 +250,9 @@ final class ReconfigureCommand implements Callable<Integer> {
 
     private int run(Function<GroupAuthority, ?> action) throws UsageException {
         GroupConfig config = group.load();
-        try (Client client = Clients.connect(config, GroupFileOptions.checked(() -> config.identity(signer)))) {
+        Identity identity = GroupFileOptions.checked(() -> config.identity(signer));
+        config.passwordWarning(signer).ifPresent(this::warn);
+        try (Client client = Clients.connect(config, identity)) {
             GroupAuthority authority = new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds));
             spec.commandLine()
                     .getOut()

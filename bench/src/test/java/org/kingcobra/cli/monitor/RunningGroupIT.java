@@ -88,10 +88,9 @@ class RunningGroupIT {
                         + held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
                                 .getLocalPort());
             }
-            assertEquals(
-                    "",
-                    CommandRun.of("init", "--dir=" + folder, "--hosts=" + String.join(",", hosts))
-                            .err());
+            String warning = CommandRun.of("init", "--dir=" + folder, "--hosts=" + String.join(",", hosts))
+                    .err();
+            assertTrue(warning.matches("kingcobra: .*authority.p12 has no password of its own.*\\R"), warning);
         }
         GroupConfig config = GroupConfig.load(folder.resolve(GroupConfig.FILE_NAME));
         Mount[] mounts =
