@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionException;
 import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.GroupStartException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -132,7 +133,7 @@ public final class KingCobra {
         }
         if (failure instanceof GroupStartException || failure instanceof ClientException) {
             line.getErr().println("kingcobra: " + failure.getMessage());
-            return ExitCode.GROUP_FAILED;
+            return failure instanceof ClientNotPermittedException ? ExitCode.FOUND_WRONG : ExitCode.GROUP_FAILED;
         }
         throw thrown;
     }

@@ -5,6 +5,7 @@ public abstract sealed class ClientException extends RuntimeException
         permits IndeterminateOutcomeException,
                 NoQuorumReplyException,
                 NotSentException,
+                ClientNotPermittedException,
                 ResultForgottenException,
                 GroupClosedException,
                 GroupStoppedException {

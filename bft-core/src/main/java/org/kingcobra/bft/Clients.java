@@ -19,6 +19,7 @@ public final class Clients {
      * identity has one client at a time. A newer one ends the older, which then throws {@link GroupStoppedException}.
      *
      * @throws NotSentException if no quorum answers within the options' timeout. The message gives each replica's reason
+     * @throws ClientNotPermittedException if the group's client policy does not serve the identity
      * @throws GroupStartException if Netty is not on the class path
      */
     public static Client connect(GroupConfig config, Identity identity, ClientOptions options) {

@@ -37,14 +37,19 @@ public record ReplicaOptions(
 
     /**
      * What connections may take of a replica. Established links to other replicas count against no quota.
+     * A replica lowers the quotas to what its process may open: see {@link #within}.
      *
      * @param deadlineMillis how long a handshake may take, and how long a connection may go without a complete frame
-     * @param handshakesPerAddress unfinished handshakes from one IP address. It may begin four times as many each second
+     * @param handshakesPerAddress unfinished handshakes from one IP address. It may begin four times as many each second.
+     *     All addresses together may have eight times as many. As many status connections are kept
      * @param clientsPerAddress client connections from one IP address
      * @param clients client connections in all
      */
     public record ConnectionLimits(int deadlineMillis, int handshakesPerAddress, int clientsPerAddress, int clients) {
         public static final ConnectionLimits DEFAULT = new ConnectionLimits(10_000, 32, 1_024, 4_096);
+
+        /** Eight addresses with unfinished handshakes, and the status connections. */
+        private static final int HANDSHAKE_QUOTAS = 9;
 
         public ConnectionLimits {
             checkArgument(deadlineMillis >= 2_000, "expected a deadline of at least 2000 ms, got %s", deadlineMillis);
@@ -54,6 +59,18 @@ public record ReplicaOptions(
                     handshakesPerAddress,
                     clientsPerAddress,
                     clients);
+        }
+
+        /**
+         * These limits, lowered so that incoming connections take at most half of the free file descriptors. The other half
+         * stays for the log, the links to other replicas and the program.
+         */
+        public ConnectionLimits within(long freeDescriptors) {
+            long incoming = freeDescriptors / 2;
+            int handshakes = (int) Math.max(4, Math.min(handshakesPerAddress, incoming / (3 * HANDSHAKE_QUOTAS)));
+            int all = (int) Math.max(1, Math.min(clients, incoming - (long) HANDSHAKE_QUOTAS * handshakes));
+            return new ConnectionLimits(
+                    deadlineMillis, Math.min(handshakesPerAddress, handshakes), Math.min(clientsPerAddress, all), all);
         }
     }
 

@@ -117,8 +117,9 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> REAL_FILES = named(
             "the log's real files",
             type -> type.getName()
-                    .matches(INTERNAL.replace(".", "\\.")
-                            + "\\.log\\.(FileStorage|ReplicaFolder|ArchiveFolder|ReadOnlyStorage)(\\$.*)?"));
+                    .matches(
+                            INTERNAL.replace(".", "\\.")
+                                    + "\\.log\\.(FileStorage|FileDescriptors|ReplicaFolder|ArchiveFolder|ReadOnlyStorage)(\\$.*)?"));
 
     @ArchTest
     static final ArchRule NO_THREADS_OR_CLOCKS_IN_PURE_PACKAGES = noClasses()

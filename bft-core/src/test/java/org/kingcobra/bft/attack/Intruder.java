@@ -37,6 +37,7 @@ import org.kingcobra.bft.model.Identity;
 final class Intruder implements Closeable {
     private final Socket tcp = new Socket();
     private Socket socket = tcp;
+    private String refusal = "";
 
     /** It comes from a loopback address of its own, as a stranger comes from another machine. */
     Intruder(Address target) throws IOException {
@@ -97,8 +98,13 @@ final class Intruder implements Closeable {
                         .build()
                         .toByteString());
         Optional<ByteString> answer = receive(FrameKind.HELLO);
-        return answer.isPresent()
-                && LinkHello.parseFrom(answer.get()).getRefusal().isEmpty();
+        refusal = LinkHello.parseFrom(answer.orElse(ByteString.EMPTY)).getRefusal();
+        return answer.isPresent() && refusal.isEmpty();
+    }
+
+    /** The reason that the replica gave for refusing its HELLO; empty if it gave none. */
+    String refusal() {
+        return refusal;
     }
 
     private static SSLContext context(Optional<TlsCredential> credential) throws GeneralSecurityException, IOException {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
@@ -121,11 +122,17 @@ record SocketAttacks(AttackedGroup group, int target, Random random) {
 
     /** Clients that send forged and malformed requests, read nothing, and vanish. */
     void requestFlood(Runnable meanwhile) throws IOException {
-        ByteString pair = Intruder.frame(FrameKind.REQUEST, forgedEnvelope())
-                .concat(Intruder.frame(FrameKind.REQUEST, noise(100)));
         try (Closer closer = Closer.create()) {
-            for (int i = 0; i < 4; i++) {
-                closer.register(stranger()).write(ByteString.copyFrom(Collections.nCopies(300, pair)));
+            Identity own = Identities.generate();
+            for (ByteString request : List.of(
+                    forgedEnvelope(), noise(100), envelope(impostor(own.id()), 1, List.of(Chronicle.line("forged"))))) {
+                ByteString flood =
+                        ByteString.copyFrom(Collections.nCopies(600, Intruder.frame(FrameKind.REQUEST, request)));
+                closer.register(
+                                EnvelopeCheck.names(request, own.id())
+                                        ? Intruder.as(group, target, own, Lane.CLIENT_LANE)
+                                        : stranger())
+                        .write(flood);
             }
             meanwhile.run();
         }

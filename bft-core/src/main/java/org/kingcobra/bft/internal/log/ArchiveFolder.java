@@ -81,7 +81,8 @@ final class ArchiveFolder {
     private RandomAccessFile open(String file) throws IOException {
         if (open == null || !openName.equals(file)) {
             closeOpenFile();
-            open = new RandomAccessFile(subfolder(file).resolve(file).toFile(), "r");
+            Path name = subfolder(file).resolve(file);
+            open = FileDescriptors.open(name, () -> new RandomAccessFile(name.toFile(), "r"));
             openBytes = open.length();
             openName = file;
         }

@@ -96,7 +96,8 @@ final class ReplicaFolder implements Closeable {
     }
 
     static void syncNames(Path folder) throws IOException {
-        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
+        try (FileChannel names =
+                FileDescriptors.open(folder, () -> FileChannel.open(folder, StandardOpenOption.READ))) {
             names.force(true);
         }
     }
@@ -295,7 +296,8 @@ final class ReplicaFolder implements Closeable {
 
         private FileChannel open() throws IOException {
             if (channel.isEmpty()) {
-                channel = Optional.of(FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+                channel = Optional.of(FileDescriptors.open(
+                        path, () -> FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)));
             }
             return channel.get();
         }
@@ -329,7 +331,8 @@ final class ReplicaFolder implements Closeable {
 
         /** @throws UncheckedIOException if the device does not give it; what it holds may be there all the same, so it is not taken for lost */
         ByteString read(long bytes) {
-            try (InputStream in = new FileInputStream(path.toFile())) { // an interrupt would close a channel
+            try (InputStream in = FileDescriptors.open(
+                    path, () -> new FileInputStream(path.toFile()))) { // an interrupt would close a channel
                 return ByteString.copyFrom(in.readNBytes((int) Math.min(bytes, Integer.MAX_VALUE)));
             } catch (IOException e) {
                 throw new UncheckedIOException("expected to read " + path + ": " + e.getMessage(), e);

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.model.ClientId;
 
@@ -41,6 +42,12 @@ public final class Connection {
 
     /** What a frame counts in the window beside its bytes, since even a small one may cost a signature check. */
     static final int FRAME_COST_BYTES = 4 << 10;
+
+    /** The frames that a monitor may send at once. It gets one more with each tick. */
+    static final int MONITOR_FRAMES = 64;
+
+    /** How long a refused connection stays open, unread. */
+    private static final int LINGER_MILLIS = 1_000;
 
     private static final int SLICE_BYTES = 64 << 10;
     private static final int REASON_CHARS_MAX = 300;
@@ -66,6 +73,9 @@ public final class Connection {
     private int ageTicks;
     private int silentTicks;
     private long windowBytes;
+    private long frames;
+    private boolean isGreeted;
+    private boolean isRefused;
     private boolean isEstablished;
     private boolean isPaused;
     private volatile String closeReason = "";
@@ -131,6 +141,15 @@ public final class Connection {
 
     boolean isEstablished() {
         return isEstablished;
+    }
+
+    boolean isRefused() {
+        return isRefused;
+    }
+
+    /** Whether it has dialed in only to ask for the status. Anybody may, whatever the client policy says. */
+    boolean isMonitor() {
+        return !isDialed && hello.getLane() == Lane.MONITOR_LANE;
     }
 
     boolean isOpen() {
@@ -239,6 +258,27 @@ public final class Connection {
         }
     }
 
+    /** As {@link #close}, for any thread. */
+    public void closeSoon(String reason) {
+        transport.execute(() -> close(reason));
+    }
+
+    /** Closes all client connections of its key, and refuses new ones for a minute. For any thread. */
+    public void banKey(String reason) {
+        transport.execute(() -> transport.ban(key(), reason));
+    }
+
+    /**
+     * After a refusal of its HELLO: reads nothing more, and closes a little later. So no reset overtakes the refusal, and a
+     * dialer that ignores it stands still.
+     */
+    void refuse(String reason) {
+        isRefused = true;
+        transport.log.dropped(this, printable(reason));
+        channel.config().setAutoRead(false);
+        transport.later(() -> close(reason), LINGER_MILLIS);
+    }
+
     /** Text from the other side, made safe for a log or a terminal. */
     public static String printable(String text) {
         return CharMatcher.inRange(' ', '~').negate().replaceFrom(Ascii.truncate(text, REASON_CHARS_MAX, "..."), '?');
@@ -250,7 +290,9 @@ public final class Connection {
     }
 
     private void receive(Packet packet) throws InvalidProtocolBufferException {
-        if (isPaused && link == null) {
+        if (isEstablished && isMonitor() && ++frames > MONITOR_FRAMES + ageTicks) {
+            transport.ban(key(), "it sent more frames than a monitor needs");
+        } else if (isPaused && link == null) {
             deferred.add(packet);
             hold(packet.heldBytes());
         } else if (isEstablished) {
@@ -258,11 +300,12 @@ public final class Connection {
             transport.received(this, packet.kind(), packet.payload());
             windowBytes += FRAME_COST_BYTES + packet.payload().size();
             pauseIfDue();
-        } else if (packet.kind() == FrameKind.HELLO && key != null) {
+        } else if (packet.kind() == FrameKind.HELLO && key != null && !isGreeted) {
+            isGreeted = true;
             hello = LinkHello.parseFrom(packet.payload());
             transport.greeted(this);
-        } else {
-            close("expected HELLO, got " + packet.kind());
+        } else if (!isRefused) {
+            close("expected HELLO and its answer first, got " + packet.kind());
         }
     }
 
@@ -273,7 +316,12 @@ public final class Connection {
             windowBytes = 0;
             isPaused = true;
             channel.config().setAutoRead(false);
-            transport.handler.afterFrames(() -> transport.threads.execute(this::resume));
+            Runnable resume = () -> transport.threads.execute(this::resume);
+            if (link == null) {
+                transport.handler.afterFrames(resume);
+            } else {
+                transport.handler.afterFrames(link.seat, resume);
+            }
         }
     }
 
@@ -370,9 +418,9 @@ public final class Connection {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-            boolean isRefused =
+            boolean isRejected =
                     isDialed && !isEstablished && !(Throwables.getRootCause(failure) instanceof CertificateException);
-            close(isRefused ? closedByPeer() + " (" + describe(failure) + ")" : describe(failure));
+            close(isRejected ? closedByPeer() + " (" + describe(failure) + ")" : describe(failure));
         }
     }
 }

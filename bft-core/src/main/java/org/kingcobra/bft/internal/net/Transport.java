@@ -254,33 +254,41 @@ public final class Transport implements AutoCloseable {
 
     /** Only now is a peer connected. Its key is compared with the current routes, whatever TLS has cached. */
     void greeted(Connection connection) {
-        LinkHello peers = connection.hello();
-        LinkHello.Builder own = handler.hello(Optional.of(peers).filter(unused -> !connection.isDialed()));
-        Optional<String> refusal;
         if (connection.isDialed()) {
-            handler.learn(peers.getConfigurations());
-            refusal = Greetings.judgeAnswer(connection, own);
+            LinkHello.Builder own = handler.hello(Optional.empty());
+            handler.learn(connection.hello().getConfigurations());
+            Greetings.judgeAnswer(connection, own).ifPresentOrElse(connection::close, () -> establish(connection, own));
+        } else if (connection.hello().getLane() == Lane.CLIENT_LANE && !quotas.isBanned(connection.key())) {
+            handler.admit(connection, refusal -> execute(() -> answer(connection, refusal)));
         } else {
-            refusal = Greetings.mismatch(own, peers).or(() -> admit(connection));
-            connection.send(
-                    FrameKind.HELLO,
-                    own.setLaneValue(peers.getLaneValue())
-                            .setRefusal(refusal.orElse(""))
-                            .build()
-                            .toByteString());
-            connection.drain();
+            answer(connection, Optional.empty());
         }
-        if (refusal.isPresent()) {
-            connection.close(refusal.get());
-        } else if (connection.isOpen()) {
-            establish(connection, Math.min(own.getNewestFormat(), peers.getNewestFormat()));
+    }
+
+    private void answer(Connection connection, Optional<String> ofHandler) {
+        if (!connection.isOpen()) {
+            return;
         }
+        LinkHello peers = connection.hello();
+        LinkHello.Builder own = handler.hello(Optional.of(peers));
+        Optional<String> refusal =
+                Greetings.mismatch(own, peers).or(() -> ofHandler).or(() -> admit(connection));
+        connection.send(
+                FrameKind.HELLO,
+                own.setLaneValue(peers.getLaneValue())
+                        .setRefusal(refusal.orElse(""))
+                        .build()
+                        .toByteString());
+        connection.drain();
+        refusal.ifPresentOrElse(connection::refuse, () -> establish(connection, own));
     }
 
     private Optional<String> admit(Connection connection) {
         Lane lane = connection.hello().getLane();
         if (lane == Lane.CLIENT_LANE || lane == Lane.MONITOR_LANE) {
-            return quotas.admitClient(connection) ? Optional.empty() : Optional.of("too many client connections");
+            return quotas.isBanned(connection.key())
+                    ? Optional.of("this key has broken the protocol, and is banned for up to a minute")
+                    : quotas.admitClient(connection);
         }
         connection.link = links.values().stream()
                 .filter(link -> link.lane == lane && link.key.equals(connection.key()))
@@ -292,10 +300,22 @@ public final class Transport implements AutoCloseable {
                         + connection.key().abbreviated());
     }
 
-    private void establish(Connection connection, int format) {
+    /** Closes the key's connections as a client, and refuses further ones for a while. A replica's links stay. */
+    void ban(ClientId key, String reason) {
+        quotas.ban(key)
+                .forEach(connection ->
+                        connection.close(reason + ", so key " + key.abbreviated() + " is banned for a minute"));
+    }
+
+    private void establish(Connection connection, LinkHello.Builder own) {
+        if (!connection.isOpen()) {
+            return;
+        }
+        int format = Math.min(own.getNewestFormat(), connection.hello().getNewestFormat());
         quotas.established(connection);
+        int clientBytesMax = connection.isMonitor() ? HELLO_BYTES_MAX : settings.clientFrameBytesMax;
         PeerLink link = connection.link;
-        connection.establish(format, link == null ? settings.clientFrameBytesMax : REPLICA_FRAME_BYTES_MAX);
+        connection.establish(format, link == null ? clientBytesMax : REPLICA_FRAME_BYTES_MAX);
         if (link == null) {
             handler.clientOpened(connection);
         } else {
@@ -323,7 +343,7 @@ public final class Transport implements AutoCloseable {
             link.remove(connection, reason);
         } else if (link != null && connection.isDialed()) {
             link.dialFailed(reason);
-        } else if (!connection.isDialed()) {
+        } else if (!connection.isDialed() && !connection.isRefused()) {
             log.dropped(connection, reason);
             if (connection.isEstablished()) {
                 handler.clientClosed(connection);

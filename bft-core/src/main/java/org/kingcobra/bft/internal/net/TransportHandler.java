@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.net;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkHello;
 
@@ -27,6 +28,11 @@ public interface TransportHandler {
     /** A frame from the replica in this seat. An exception closes the connection. */
     void fromReplica(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException;
 
+    /** A client has sent HELLO. The handler gives the reason for a refusal, or none: once, now or later, on any thread. */
+    default void admit(Connection connection, Consumer<Optional<String>> verdict) {
+        verdict.accept(Optional.empty());
+    }
+
     /** A client or a monitor has dialed in. */
     default void clientOpened(Connection connection) {}
 
@@ -38,6 +44,11 @@ public interface TransportHandler {
 
     /** Runs the task, on any thread, when the frames so far are handled. Until then one connection reads nothing. */
     void afterFrames(Runnable task);
+
+    /** As {@link #afterFrames(Runnable)}, for the frames of one replica. */
+    default void afterFrames(int seat, Runnable task) {
+        afterFrames(task);
+    }
 
     /** Called once a second. Returns the payload of the heartbeat. */
     ByteString heartbeat();

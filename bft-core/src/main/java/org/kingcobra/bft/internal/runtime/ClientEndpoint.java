@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
@@ -132,6 +133,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             if (poll.result().isPresent()) {
                 return poll.result().get();
             }
+            failIfNotPermitted();
         }
         if (Thread.currentThread().isInterrupted()) {
             throw new NotSentException("interrupted while connecting");
@@ -142,6 +144,17 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                         + newest.voters().stream()
                                 .map(seat -> "; replica " + seat + ": " + describe(seat))
                                 .collect(Collectors.joining()));
+    }
+
+    /** Up to 2f replicas may lack a permit that was just acknowledged, so it takes the word of n-f. */
+    private void failIfNotPermitted() {
+        Configuration newest = configurations().newest();
+        long refusals = newest.voters().stream()
+                .filter(seat -> transport.problem(seat).endsWith(ClientSessions.NOT_PERMITTED))
+                .count();
+        if (refusals >= newest.size().responsive()) {
+            throw new ClientNotPermittedException(identity.id());
+        }
     }
 
     private String describe(int seat) {

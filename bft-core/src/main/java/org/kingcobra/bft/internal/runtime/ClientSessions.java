@@ -7,12 +7,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
@@ -37,6 +41,9 @@ final class ClientSessions {
 
     private static final int TOPICS_GUARANTEED = 8;
 
+    /** The refusal of a key that the client policy does not serve. */
+    static final String NOT_PERMITTED = HostStatus.CLIENT_NOT_PERMITTED + ": the group does not serve this key";
+
     /** Sends a replica's answers as frames. */
     record FrameSink(BiConsumer<FrameKind, ByteString> out) implements ReplySink {
         @Override
@@ -55,7 +62,7 @@ final class ClientSessions {
     }
 
     /** One client process. Its answers leave on its newest open connection. */
-    private static final class Session {
+    private static final class Session implements Inbox.Sender {
         volatile Connection connection;
         final ArrayDeque<Connection> connections = new ArrayDeque<>();
         final ReplySink sink;
@@ -63,10 +70,26 @@ final class ClientSessions {
         final Set<ReplicaFault> sentProofs = new HashSet<>();
         long configuration;
         volatile boolean isPermitted;
+        private volatile boolean isBanned;
 
         Session(Connection first) {
             connection = first;
             sink = new FrameSink((kind, payload) -> connection.send(kind, payload));
+        }
+
+        @Override
+        public void sentForgery() {
+            ban("it sent an envelope with an invalid signature");
+        }
+
+        void ban(String reason) {
+            isBanned = true;
+            connection.banKey(reason);
+        }
+
+        @Override
+        public boolean isBanned() {
+            return isBanned;
         }
     }
 
@@ -78,6 +101,15 @@ final class ClientSessions {
     ClientSessions(SmartReplica replica, Supplier<ConfigurationChain> chain) {
         this.replica = replica;
         this.chain = chain;
+    }
+
+    /** On HELLO: asks the client policy. A replica without a state admits everybody, and asks again each second. */
+    void admit(Connection connection, Consumer<Optional<String>> verdict) {
+        ClientId key = connection.key();
+        if (!replica.afterInputs(
+                node -> verdict.accept(node.host().permits(key) ? Optional.empty() : Optional.of(NOT_PERMITTED)))) {
+            verdict.accept(Optional.empty());
+        }
     }
 
     /** A monitor has no session: it only probes. */
@@ -119,14 +151,14 @@ final class ClientSessions {
         }
     }
 
-    /** Sends each client the configurations and the proofs that it lacks. */
+    /** Sends each client the configurations and the proofs that it lacks, and disconnects those that lost their permit. */
     void informAll() {
+        checkPermissions(List.copyOf(sessions.values()));
         List<ReplicaFault> proofs = replica.reported();
         sessions.values().forEach(session -> inform(session, proofs));
     }
 
     private void inform(Session session, List<ReplicaFault> proofs) {
-        checkPermission(session);
         ConfigurationChain known = chain.get();
         if (session.configuration < known.newest().number()) { // One page; the client's heartbeat asks for the next.
             session.connection.send(FrameKind.CONFIGURATIONS, known.linksAfter(session.configuration));
@@ -146,13 +178,22 @@ final class ClientSessions {
         }
         switch (kind) {
             case HEARTBEAT -> session.configuration = Math.max(session.configuration, LinkCodec.number(payload));
-            case REQUEST -> replica.receive(new Input.Request(payload));
+            case REQUEST -> request(session, payload);
             case READ -> read(session, Wire.parse(LinkRead.getDefaultInstance(), payload));
             case SUBSCRIBE ->
                 subscribe(session, LinkCodec.atMost(payload, TOPIC_BYTES_MAX).toStringUtf8());
             case UNSUBSCRIBE ->
                 unsubscribe(session, LinkCodec.atMost(payload, TOPIC_BYTES_MAX).toStringUtf8());
             default -> throw LinkCodec.unexpected(kind);
+        }
+    }
+
+    /** A connection carries the envelopes of its own key only. So the policy and a ban reach the key that pays for them. */
+    private void request(Session session, ByteString envelope) {
+        if (EnvelopeCheck.names(envelope, session.connection.key())) {
+            replica.receive(new Input.Request(Inbox.CLIENTS, envelope, session));
+        } else {
+            session.ban("it sent a request that is no envelope of its own key");
         }
     }
 
@@ -189,17 +230,23 @@ final class ClientSessions {
         subscriptions++;
         replica.replies.subscribe(topic, sink);
         if (session.topics.size() == 1) {
-            checkPermission(session);
+            checkPermissions(List.of(session));
         }
     }
 
     /** Events go to permitted clients only. The node itself checks commands and reads. */
-    private void checkPermission(Session session) {
-        ClientId key = session.connection.key();
-        if (!session.topics.isEmpty()) {
-            var unused = replica.afterInputs(
-                    node -> session.isPermitted = node.host().permits(key));
+    private void checkPermissions(List<Session> some) {
+        if (some.isEmpty()) {
+            return;
         }
+        var unused = replica.afterInputs(
+                Inbox.OWN,
+                node -> some.forEach(session -> {
+                    session.isPermitted = node.host().permits(session.connection.key());
+                    if (!session.isPermitted) {
+                        session.connection.closeSoon(NOT_PERMITTED);
+                    }
+                }));
     }
 
     private void unsubscribe(Session session, String topic) {

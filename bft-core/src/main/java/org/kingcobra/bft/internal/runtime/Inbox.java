@@ -1,10 +1,14 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.kingcobra.bft.internal.replica.PendingReads;
@@ -12,20 +16,26 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * The inputs of one replica's thread. Each peer has room of its own, and so have the clients together. So no flood keeps
- * a vote out. An input without room is dropped: replicas repeat their messages, and clients get BUSY.
+ * The inputs of one replica's thread. Each peer has a queue of its own, and so have the clients together. An input without
+ * room in its queue is dropped: replicas repeat their messages, and clients get BUSY.
+ *
+ * <p>A turn takes a bounded share of each queue, so a peer's message overtakes the backlog of every other sender. Within
+ * a turn the order of arrival stays. So a proposal by digests still follows the requests that it names.
  */
 final class Inbox {
     /** Something that is to happen to a replica. */
     sealed interface Input {
-        /** For the replica's own use, such as a confirmation of its disk: always finds room. */
-        record Task(Runnable action) implements Input {}
+        /** Its queue: a peer's seat, {@link #CLIENTS} or {@link #OWN}. */
+        int from();
+
+        /** Runs after the earlier inputs of its queue. It always finds room. */
+        record Task(int from, Runnable action) implements Input {}
 
         /** Another replica can be reached anew. */
-        record Link(int peer) implements Input {}
+        record Link(int from) implements Input {}
 
         /** The link to another replica has closed. */
-        record Unlink(int peer) implements Input {}
+        record Unlink(int from) implements Input {}
 
         /**
          * A message of another replica, encoded.
@@ -40,10 +50,52 @@ final class Inbox {
         }
 
         /** An envelope, or what a client sends in place of one. */
-        record Request(ByteString bytes) implements Input {}
+        record Request(int from, ByteString bytes, Sender sender) implements Input {
+            /** From a client in this process. */
+            Request(ByteString bytes) {
+                this(CLIENTS, bytes, Sender.LOCAL);
+            }
+        }
 
         /** An unordered read. It counts as a request of the largest size that a read may have. */
-        record Query(PendingReads.ReadRequest request) implements Input {}
+        record Query(PendingReads.ReadRequest request) implements Input {
+            @Override
+            public int from() {
+                return CLIENTS;
+            }
+        }
+    }
+
+    /** The connection on which a request came. The replica's thread calls it. */
+    interface Sender {
+        Sender LOCAL = () -> {};
+
+        /** Its request had an invalid signature. */
+        void sentForgery();
+
+        /** Whether its waiting requests are dropped without a check. */
+        default boolean isBanned() {
+            return false;
+        }
+    }
+
+    /** The queue of all clients. */
+    static final int CLIENTS = -1;
+
+    /** The queue of the replica itself, such as for a confirmation of its disk. A turn takes all of it. */
+    static final int OWN = -2;
+
+    /** The inputs of one peer in a turn. The clients get no more while a peer has a backlog. */
+    static final int PEER_SHARE = 64;
+
+    /** The inputs of all clients in a turn. */
+    static final int CLIENTS_SHARE = 256;
+
+    private record Arrival(long number, Input input) {}
+
+    private static final class SenderQueue {
+        final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
+        long usedBytes;
     }
 
     /** What an input takes in memory beside its bytes, rounded up. */
@@ -52,15 +104,13 @@ final class Inbox {
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
-    private ArrayDeque<Input> waiting = new ArrayDeque<>();
-    /** By seat; the clients come last. */
-    private final long[] usedBytes;
-
+    private final TreeMap<Integer, SenderQueue> queues = new TreeMap<>();
+    private long arrivals;
+    private int size;
     private boolean isParked;
 
     /** @param bytesMax room for each peer, and for all clients. The last input may exceed it */
-    Inbox(long bytesMax, int replicas) {
-        this.usedBytes = new long[replicas + 1];
+    Inbox(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
@@ -68,10 +118,14 @@ final class Inbox {
     boolean put(Input input) {
         lock.lock();
         try {
-            if (!takeRoom(input)) {
+            SenderQueue queue = queues.computeIfAbsent(input.from(), unused -> new SenderQueue());
+            long bytes = memoryBytes(input);
+            if (bytes > 0 && queue.usedBytes >= bytesMax) {
                 return false;
             }
-            waiting.add(input);
+            queue.usedBytes += bytes;
+            queue.waiting.add(new Arrival(arrivals++, input));
+            size++;
             if (isParked) {
                 isParked = false;
                 arrived.signal();
@@ -82,38 +136,53 @@ final class Inbox {
         }
     }
 
-    private boolean takeRoom(Input input) {
-        int clients = usedBytes.length - 1;
+    private static long memoryBytes(Input input) {
         if (input instanceof Input.Frame frame) {
-            return takeRoom(frame.from(), frame.bytes().size());
+            return OVERHEAD_BYTES + (long) frame.bytes().size();
         } else if (input instanceof Input.Request request) {
-            return takeRoom(clients, request.bytes().size());
+            return OVERHEAD_BYTES + (long) request.bytes().size();
         }
-        return !(input instanceof Input.Query) || takeRoom(clients, Limits.UNORDERED_QUERY_BYTES_MAX);
+        return input instanceof Input.Query ? OVERHEAD_BYTES + Limits.UNORDERED_QUERY_BYTES_MAX : 0;
     }
 
-    private boolean takeRoom(int sender, long bytes) {
-        boolean hasRoom = usedBytes[sender] < bytesMax;
-        usedBytes[sender] += hasRoom ? OVERHEAD_BYTES + bytes : 0;
-        return hasRoom;
-    }
-
-    /** All that waits, in order of arrival; waits itself for so long if there is nothing. Called by the replica's thread alone. */
-    ArrayDeque<Input> take(long nanos) throws InterruptedException {
+    /** The next turn. Waits up to {@code nanos} while the inbox is empty. Called by the replica's thread alone. */
+    List<Input> take(long nanos) throws InterruptedException {
+        List<Arrival> turn = new ArrayList<>();
         lock.lockInterruptibly();
         try {
             long left = nanos;
-            while (waiting.isEmpty() && left > 0) {
+            while (size == 0 && left > 0) {
                 isParked = true;
                 left = arrived.awaitNanos(left);
             }
             isParked = false;
-            ArrayDeque<Input> taken = waiting;
-            waiting = new ArrayDeque<>();
-            Arrays.fill(usedBytes, 0);
-            return taken;
+            if (size > 0) {
+                fill(turn);
+            }
         } finally {
             lock.unlock();
         }
+        turn.sort(Comparator.comparingLong(Arrival::number));
+        return Lists.transform(turn, Arrival::input);
+    }
+
+    /** The peers come first, because they decide the clients' share. */
+    private void fill(List<Arrival> turn) {
+        int clientsShare = CLIENTS_SHARE;
+        for (Map.Entry<Integer, SenderQueue> entry : queues.descendingMap().entrySet()) {
+            SenderQueue queue = entry.getValue();
+            int share = switch (entry.getKey()) {
+                case OWN -> Integer.MAX_VALUE;
+                case CLIENTS -> clientsShare;
+                default -> PEER_SHARE;
+            };
+            for (int taken = 0; taken < share && !queue.waiting.isEmpty(); taken++) {
+                Arrival next = queue.waiting.remove();
+                queue.usedBytes -= memoryBytes(next.input());
+                turn.add(next);
+            }
+            clientsShare = queue.waiting.isEmpty() ? clientsShare : PEER_SHARE;
+        }
+        size -= turn.size();
     }
 }

@@ -31,6 +31,7 @@ import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.net.NetworkThreads;
 import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
@@ -110,7 +111,13 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity(), options.tls());
         try {
             NetworkReplica server = new NetworkReplica(
-                    config, member, setup, options.limits(), tls, new BootWitness(data, member), wrapper);
+                    config,
+                    member,
+                    setup,
+                    affordable(id, options.limits()),
+                    tls,
+                    new BootWitness(data, member),
+                    wrapper);
             server.start(address);
             return server;
         } catch (IOException e) {
@@ -119,6 +126,20 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                             + (e instanceof FileSystemException ? e : e.getMessage()),
                     e);
         }
+    }
+
+    private static ConnectionLimits affordable(int id, ConnectionLimits wanted) {
+        long free = FileDescriptors.free();
+        ConnectionLimits limits = wanted.within(free);
+        if (limits.clients() < wanted.clients()) {
+            LOG.warn(
+                    "replica {} takes {} client connections instead of {}, because its process may open only {} more files: raise the limit (ulimit -n, or LimitNOFILE)",
+                    id,
+                    limits.clients(),
+                    wanted.clients(),
+                    free);
+        }
+        return limits;
     }
 
     /** A key that the chain does not know may have been added since. */
@@ -181,6 +202,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         if (!replica.isStarted()) {
             startIfDecided();
         } else if (replica.afterInputs(
+                        Inbox.OWN,
                         node -> takesPart = node.takesPart() && node.host().hasServices())
                 && takesPart) {
             if (!hasToldTime) {

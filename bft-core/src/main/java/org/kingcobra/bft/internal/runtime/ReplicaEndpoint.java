@@ -12,10 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
+import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
@@ -110,7 +112,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public void submitToAll(ByteString envelope) {
         super.submitToAll(envelope);
-        replica.receive(new Input.Request(envelope));
+        replica.receive(new Input.Request(replica.seat, envelope, Inbox.Sender.LOCAL));
     }
 
     @Override
@@ -134,7 +136,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public void learn(ByteString links) {
-        if (!links.isEmpty() && !replica.afterInputs(node -> node.learn(links, ReplicaLoop.nowMicros()))) {
+        if (!links.isEmpty() && !replica.afterInputs(Inbox.OWN, node -> node.learn(links, ReplicaLoop.nowMicros()))) {
             followChain(configurations().extendedBy(links, signatures()));
         }
     }
@@ -158,9 +160,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         switch (kind) {
             case ORDERING -> enqueue(seat, Links.Topic.ORDER, payload);
             case TRANSFER -> enqueue(seat, Links.Topic.STATE, payload);
-            case REQUEST ->
-                replica.receive(new Input.Request(
-                        LinkCodec.atMost(payload, config.rules().envelopeBytesMax())));
+            case REQUEST -> request(seat, payload);
             case BOOT_TOKEN ->
                 owner.witness(
                         seat,
@@ -171,11 +171,27 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         }
     }
 
+    /** A peer's link carries its own envelopes only. A peer is never banned: it stays within its share of the inbox. */
+    private void request(int seat, ByteString envelope) {
+        Transport.Route route = routes().get(seat);
+        if (route != null && EnvelopeCheck.names(envelope, route.key())) {
+            replica.receive(
+                    new Input.Request(seat, envelope, () -> replica.peers.refused(seat, Refusal.INVALID_SIGNATURE)));
+        } else {
+            replica.peers.refused(seat, Refusal.MALFORMED);
+        }
+    }
+
     private void enqueue(int seat, Links.Topic topic, ByteString payload) {
         Transport.Route route = routes().get(seat);
         if (route != null) {
             replica.receive(new Input.Frame(seat, Optional.of(route.key()), topic, payload));
         }
+    }
+
+    @Override
+    public void admit(Connection connection, Consumer<Optional<String>> verdict) {
+        sessions.admit(connection, verdict);
     }
 
     @Override
@@ -227,8 +243,13 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public void afterFrames(Runnable task) {
+        afterFrames(Inbox.CLIENTS, task);
+    }
+
+    @Override
+    public void afterFrames(int seat, Runnable task) {
         Runnable rest = () -> afterReplies(() -> owner.afterBootFrames(task));
-        if (!replica.afterInputs(node -> rest.run())) {
+        if (!replica.afterInputs(seat, node -> rest.run())) {
             rest.run();
         }
     }

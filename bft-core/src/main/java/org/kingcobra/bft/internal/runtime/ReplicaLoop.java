@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
@@ -49,7 +50,6 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.ArchiveException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,9 +94,10 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         this.shell = shell;
         seat = shell.seat;
         disk = setup.disk();
-        inbox = new Inbox(setup.inboxBytes(), GroupSize.MAX_REPLICAS);
+        inbox = new Inbox(setup.inboxBytes());
         thread = ServiceThread.ordinary(seat, this);
-        envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), setup.inboxBytes());
+        envelopes = new CheckedEnvelopes(
+                new EnvelopeCheck(genesis.groupId(), Ed25519.fastest(), setup.envelopeBytesMax()), setup.inboxBytes());
         Membership membership = Membership.first(setup.chain(), Ed25519.fastest());
         Supplier<ReplicaHost> newHost =
                 () -> ReplicaHost.upgradable(genesis, envelopes, setup.mounts(), setup.rules(), Ed25519.fastest());
@@ -262,7 +263,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     private void happen(Input input) {
         if (input instanceof Input.Request request) {
-            submit(request.bytes());
+            submit(request.bytes(), request.sender());
         } else if (input instanceof Input.Frame frame && frame.isStale(peerKeys)) {
             LOG.debug("replica {} drops a frame of a key that has lost seat {}", seat, frame.from());
         } else if (input instanceof Input.Frame frame && frame.topic() == Links.Topic.STATE) {
@@ -281,18 +282,25 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         } else if (input instanceof Input.Query query) {
             node.read(query.request(), nowMicros());
         } else if (input instanceof Input.Link link) {
-            node.linked(link.peer(), nowMicros());
+            node.linked(link.from(), nowMicros());
         } else if (input instanceof Input.Unlink link) {
-            node.unlinked(link.peer(), nowMicros());
+            node.unlinked(link.from(), nowMicros());
         } else if (input instanceof Input.Task task) {
             task.action().run();
         }
     }
 
     /** A client that retries has missed the answer, which is in no further batch. */
-    private void submit(ByteString envelope) {
+    private void submit(ByteString envelope, Inbox.Sender sender) {
+        if (sender.isBanned()) {
+            return;
+        }
         Admission admission = node.submit(envelope, nowMicros());
         shell.monitor.admitted(admission);
+        if (admission.reason().equals(EnvelopeCheck.UNSIGNED)) {
+            sender.sentForgery();
+            return;
+        }
         recalls.within(envelope, nowMicros(), () -> validation.answerToSpent(envelope, admission))
                 .ifPresentOrElse(shell.replies::sendAgain, () -> shell.replies.admitted(envelope, admission));
     }
@@ -300,7 +308,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     void end() {
         isAlive = false;
         if (Thread.currentThread() != thread) {
-            var unused = inbox.put(new Input.Task(() -> {}));
+            var unused = inbox.put(new Input.Task(Inbox.OWN, () -> {}));
             Uninterruptibles.joinUninterruptibly(thread, END_TIMEOUT);
         }
     }
@@ -337,11 +345,14 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
                         node.synced(position, nowMicros());
                     }
                 })),
-                failure -> happenSoon(() -> shell.halt("its disk failed: " + failure)));
+                failure -> happenSoon(() -> shell.halt(
+                        failure instanceof FileDescriptors.ShortageException
+                                ? String.valueOf(failure.getMessage())
+                                : "its disk failed: " + failure)));
     }
 
     private void happenSoon(Runnable action) {
-        var unused = inbox.put(new Input.Task(action));
+        var unused = inbox.put(new Input.Task(Inbox.OWN, action));
     }
 
     @Override

@@ -43,6 +43,11 @@ final class SmartReplica extends ReplicaShell {
             return new Setup(chain, other, rules, settings, inboxBytes, disk);
         }
 
+        /** A batch is as large as the largest envelope: see {@link SmartEngine#settings}. */
+        int envelopeBytesMax() {
+            return settings.batchBytesMax();
+        }
+
         static Setup embedded(Member member, List<Mount> mounts, GroupOptions options) {
             int n = member.genesis().size().n();
             HostRules rules = SmartEngine.rules(options, n);
@@ -158,15 +163,22 @@ final class SmartReplica extends ReplicaShell {
         return run != null;
     }
 
-    /** Runs an action on its thread, after the inputs so far. Returns false if the thread does not run. */
+    /** Runs an action on its thread, after the clients' inputs so far. Returns false if the thread does not run. */
     boolean afterInputs(Consumer<ReplicaNode> action) {
+        return afterInputs(Inbox.CLIENTS, action);
+    }
+
+    /** As {@link #afterInputs(Consumer)}, for the queue of {@link Input#from()}. */
+    boolean afterInputs(int from, Consumer<ReplicaNode> action) {
         ReplicaLoop current = run;
         return current != null
                 && current.isAlive()
-                && current.put(new Input.Task(() -> current.look(node -> {
-                    action.accept(node);
-                    return true;
-                })));
+                && current.put(new Input.Task(
+                        from,
+                        () -> current.look(node -> {
+                            action.accept(node);
+                            return true;
+                        })));
     }
 
     <R> R lookAtNode(Function<ReplicaNode, R> view) {

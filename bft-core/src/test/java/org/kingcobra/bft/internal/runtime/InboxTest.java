@@ -3,21 +3,29 @@ package org.kingcobra.bft.internal.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ImmutableMultiset;
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
+import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 
 class InboxTest {
-    private final Inbox inbox = new Inbox(1_024, 4);
+    private final Inbox inbox = new Inbox(1_024);
 
     private boolean put(int from, int bytes) {
         return inbox.put(
@@ -52,6 +60,77 @@ class InboxTest {
             replica.receive(new Inbox.Input.Frame(2, Optional.of(keys.get(2)), Links.Topic.ORDER, malformed));
             LoopbackGroup.await(() -> replica.monitor.count(2, Conduct.INVALID_MESSAGE) == 1);
             assertEquals(0, replica.monitor.count(1, Conduct.INVALID_MESSAGE));
+        } finally {
+            replica.close();
+        }
+    }
+
+    private static List<Integer> senders(List<Inbox.Input> turn) {
+        return turn.stream().map(Inbox.Input::from).toList();
+    }
+
+    @Test
+    void aPeersMessageOvertakesTheBacklogOfClientsAndOfAnotherPeer() throws InterruptedException {
+        Inbox roomy = new Inbox(1 << 20);
+        for (int i = 0; i < 1_000; i++) {
+            roomy.put(new Inbox.Input.Request(ByteString.EMPTY));
+            roomy.put(new Inbox.Input.Frame(3, Optional.empty(), Links.Topic.ORDER, ByteString.EMPTY));
+        }
+        roomy.put(new Inbox.Input.Frame(1, Optional.empty(), Links.Topic.ORDER, ByteString.EMPTY));
+        roomy.put(new Inbox.Input.Task(Inbox.OWN, () -> {}));
+        assertEquals(
+                ImmutableMultiset.builder()
+                        .addCopies(Inbox.CLIENTS, Inbox.PEER_SHARE)
+                        .addCopies(3, Inbox.PEER_SHARE)
+                        .add(1, Inbox.OWN)
+                        .build(),
+                ImmutableMultiset.copyOf(senders(roomy.take(0))));
+        int rest = 0;
+        for (List<Inbox.Input> turn = roomy.take(0); !turn.isEmpty(); turn = roomy.take(0)) {
+            assertTrue(Collections.frequency(senders(turn), Inbox.CLIENTS) <= Inbox.CLIENTS_SHARE);
+            rest += turn.size();
+        }
+        assertEquals(2 * (1_000 - Inbox.PEER_SHARE), rest);
+    }
+
+    @Test
+    void withoutABacklogInputsKeepTheirOrderOfArrival() throws InterruptedException {
+        put(2, 0);
+        inbox.put(new Inbox.Input.Request(ByteString.EMPTY));
+        put(0, 0);
+        put(2, 0);
+        assertEquals(List.of(2, Inbox.CLIENTS, 0, 2), senders(inbox.take(0)));
+    }
+
+    @Test
+    void aRunningReplicaKeepsNoForwardedEnvelopeAboveTheGroupsLimit() {
+        Genesis genesis = new Genesis(
+                Identities.nonce(),
+                IntStream.range(0, 4)
+                        .mapToObj(seat -> ContractGroup.replica(seat).id())
+                        .toList());
+        ReplicaShell.Member member = new ReplicaShell.Member(genesis, 1, ContractGroup.replica(1));
+        int limit = 64 << 10;
+        GroupOptions options = GroupOptions.DEFAULT.withSettings(new EngineSettings(60_000, 16, limit));
+        SmartReplica replica = new SmartReplica(
+                member,
+                SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), options),
+                new DirectLinks(genesis));
+        replica.start();
+        try {
+            for (int bytes : List.of(limit, limit / 2)) {
+                ByteString envelope = new EnvelopeSigner(genesis.groupId(), Identities.generate())
+                        .sign(
+                                1,
+                                1,
+                                List.of(new RequestedOperation(Chronicle.TAG, ByteString.copyFrom(new byte[bytes]))));
+                replica.receive(new Inbox.Input.Frame(
+                        3, Optional.empty(), Links.Topic.ORDER, MessageCodec.encode(new Message.Forward(envelope))));
+            }
+            CompletableFuture<Integer> pending = new CompletableFuture<>();
+            assertTrue(replica.afterInputs(
+                    3, node -> pending.complete(node.holdings().pendingEnvelopes())));
+            assertEquals(1, pending.join());
         } finally {
             replica.close();
         }

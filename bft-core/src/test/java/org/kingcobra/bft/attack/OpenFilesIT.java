@@ -1,0 +1,165 @@
+package org.kingcobra.bft.attack;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.io.Closer;
+import com.google.protobuf.ByteString;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.log.FileStorage;
+import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.bft.internal.runtime.Chronicle;
+import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.model.Digest;
+
+/** Processes that may open few files. */
+@DisabledOnOs(OS.WINDOWS)
+class OpenFilesIT {
+    private static final int OPEN_FILES_MAX = 256;
+
+    /** A group of one replica. */
+    static final class LoneReplica {
+        private LoneReplica() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            GroupConfig config = GroupConfig.load(Path.of(arguments[0], GroupConfig.FILE_NAME));
+            var unused = Replicas.join(config, 0, Chronicle.MOUNT).awaitStop();
+        }
+    }
+
+    /** A program that uses up its descriptors while the log needs a new file. */
+    static final class LeakingProgram {
+        private LeakingProgram() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Path folder = Path.of(arguments[0], "replica");
+            try (FileStorage storage = FileStorage.open(folder)) {
+                write(storage, "first").join();
+                CompletableFuture<Boolean> synced;
+                // Classes are loaded now, while their files can still be opened.
+                assertFalse(new CompletableFuture<Boolean>()
+                        .completeOnTimeout(false, 1, TimeUnit.MILLISECONDS)
+                        .join());
+                try (Closer leaked = Closer.create()) {
+                    leak(leaked, folder.resolve("first"));
+                    synced = write(storage, "second");
+                    assertFalse(synced.copy()
+                            .completeOnTimeout(false, 500, TimeUnit.MILLISECONDS)
+                            .join());
+                }
+                synced.join();
+                assertEquals("second", Files.readString(folder.resolve("second")));
+            }
+        }
+
+        private static void leak(Closer leaked, Path file) {
+            try {
+                for (int i = 0; i < OPEN_FILES_MAX; i++) {
+                    leaked.register(new FileInputStream(file.toFile()));
+                }
+            } catch (IOException expected) {
+                // No descriptor is left.
+            }
+        }
+
+        private static CompletableFuture<Boolean> write(FileStorage storage, String name) {
+            CompletableFuture<Boolean> synced = new CompletableFuture<>();
+            var unused = storage.append(name, ByteString.copyFromUtf8(name));
+            storage.sync(() -> synced.complete(true), synced::completeExceptionally);
+            return synced;
+        }
+    }
+
+    private static Process start(Class<?> program, Path folder) throws IOException {
+        return new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        "ulimit -n " + OPEN_FILES_MAX + " && exec \"$@\"",
+                        "sh",
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Djava.io.tmpdir=" + folder,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        program.getName(),
+                        folder.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("output").toFile())
+                .start();
+    }
+
+    @Test
+    void theLogWaitsForADescriptorAndLosesNothing(@TempDir Path folder) throws IOException, InterruptedException {
+        Process program = start(LeakingProgram.class, folder);
+        try {
+            assertTrue(program.waitFor(AttackedGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            assertEquals(0, program.exitValue(), Files.readString(folder.resolve("output")));
+        } finally {
+            program.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void idleClientsAreRefusedWhileHalfOfTheDescriptorsAreFree(@TempDir Path folder) throws Exception {
+        Address address = FreeAddresses.next();
+        GroupConfig config = GroupConfig.create(folder, List.of(address), GroupConfig.Rules.forHeap(128 << 20));
+        Digest group = config.genesis().groupId();
+        Process replica = start(LoneReplica.class, folder);
+        try (Client honest = Clients.connect(config, Identities.generate());
+                Closer closer = Closer.create()) {
+            List<Intruder> idle = new ArrayList<>();
+            await().atMost(AttackedGroup.TIMEOUT)
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        assertTrue(idle.size() < OPEN_FILES_MAX / 2, "no client is refused");
+                        idle.forEach(each -> each.send(FrameKind.HEARTBEAT, ByteString.copyFrom(new byte[Long.BYTES])));
+                        Intruder next = closer.register(new Intruder(address));
+                        if (next.greet(
+                                Optional.of(Intruder.credential(group, Identities.generate())),
+                                Lane.CLIENT_LANE,
+                                "TLSv1.3")) {
+                            idle.add(next);
+                        }
+                        return next.refusal().startsWith("too many client connections");
+                    });
+            for (int i = 0; i < 2 * config.rules().checkpointInterval(); i++) {
+                honest.execute(Chronicle.TAG, Chronicle.line("line")).orThrow();
+            }
+        } finally {
+            replica.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void quotasStayAsTheyAreWhereTheProcessCanAffordThem() {
+        assertEquals(ConnectionLimits.DEFAULT, ConnectionLimits.DEFAULT.within(65_000));
+        assertEquals(ConnectionLimits.DEFAULT, ConnectionLimits.DEFAULT.within(Long.MAX_VALUE));
+        assertEquals(new ConnectionLimits(10_000, 16, 306, 306), ConnectionLimits.DEFAULT.within(900));
+    }
+}
