@@ -55,8 +55,9 @@ final class BenchCommand implements Callable<Integer> {
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description = "only these rows, or parts: transfers, durable, batch1000, batch100, pipelined, "
-                    + "closed, idle, circulation, fuse, capacity, checkpoint, ledger, endless, tls, async, join")
+            description =
+                    "only these rows, or parts: transfers, durable, batch1000, batch100, pipelined, "
+                            + "closed, idle, circulation, fuse, capacity, checkpoint, ledger, endless, tls, async, join, strangers")
     private List<String> only = List.of();
 
     @Option(

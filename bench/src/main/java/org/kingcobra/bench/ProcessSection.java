@@ -116,7 +116,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     /** The CPU time of this process would leave out the replicas. */
-    private static Load withoutCpu(Load load) {
+    static Load withoutCpu(Load load) {
         return new Load() {
             @Override
             public Window run(long nanos) {

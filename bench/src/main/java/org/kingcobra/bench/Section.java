@@ -25,7 +25,8 @@ enum Section {
     ENDLESS("ours-endless"),
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
     ASYNC("(embedded|tls)-async-closed-1-0"),
-    JOIN("ours-join");
+    JOIN("ours-join"),
+    STRANGERS("listed-(calm|flooded)-(1|8)");
 
     private final String rows;
 
@@ -56,6 +57,7 @@ enum Section {
             case TLS -> ProcessSection.tls(stage, Durability.DURABLE);
             case ASYNC -> ProcessSection.tls(stage, Durability.ASYNC);
             case JOIN -> ProcessSection.join(stage);
+            case STRANGERS -> StrangerSection.run(stage);
             case FUSE -> new FuseSection().run(stage);
             case CAPACITY -> new CapacitySection(stage).run();
         };

@@ -86,6 +86,10 @@ public final class ProcessGroup implements AutoCloseable {
         }
     }
 
+    public GroupConfig config() {
+        return config;
+    }
+
     public String fileSystem() {
         return folder.fileSystem();
     }
