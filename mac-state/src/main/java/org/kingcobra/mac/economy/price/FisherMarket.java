@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.mac.economy.price.Arithmetic.Input;
 import org.kingcobra.mac.economy.price.Equilibrium.Purchase;
@@ -23,6 +24,8 @@ import org.kingcobra.mac.economy.price.Equilibrium.Residuals;
  * <ul>
  * <li>A buyer without money, or who wants nothing, takes no part: they spend nothing and have utility 0.
  * <li>A good that no participating buyer wants has price 0 and stays unsold.
+ * <li>A good with supply 0 is sold out. Its price is the least at which no participating buyer prefers it.
+ *     A buyer who wants only such goods takes no part.
  * <li>Buyers with equal utilities get the same bundle, scaled by their budgets.
  * <li>Other ties are broken deterministically. The order of calls to the builder does not matter.
  * </ul>
@@ -39,18 +42,53 @@ public final class FisherMarket {
 
     final List<Input> budgets;
     final List<Input> supplies;
-    /** By buyer, in order of good. Empty for a buyer who takes no part. */
+    /** By buyer, in order of good, without goods that are sold out. Empty for a buyer who takes no part. */
     final List<List<Want>> wants;
+    /** By buyer, the goods that they want and that are sold out. Empty for a buyer who takes no part. */
+    private final List<List<Want>> unmetWants;
 
     private FisherMarket(Builder builder) {
         budgets = List.copyOf(builder.budgets);
         supplies = List.copyOf(builder.supplies);
         wants = IntStream.range(0, budgets.size())
-                .mapToObj(buyer -> builder.wants.get(buyer).values().stream()
-                        .filter(want -> want.utility().value() > 0
-                                && builder.budgets.get(buyer).value() > 0)
-                        .toList())
+                .mapToObj(buyer -> budgets.get(buyer).value() > 0 ? wanted(builder, buyer, false) : List.<Want>of())
                 .toList();
+        unmetWants = IntStream.range(0, budgets.size())
+                .mapToObj(buyer -> wants.get(buyer).isEmpty() ? List.<Want>of() : wanted(builder, buyer, true))
+                .toList();
+    }
+
+    private static List<Want> wanted(Builder builder, int buyer, boolean isSoldOut) {
+        return builder.wants.get(buyer).values().stream()
+                .filter(want -> want.utility().value() > 0
+                        && (builder.supplies.get(want.good()).value() == 0) == isSoldOut)
+                .toList();
+    }
+
+    boolean isSoldOut(int good) {
+        return supplies.get(good).value() == 0;
+    }
+
+    /** Raises the price of each good that is sold out until no buyer prefers it to what they buy. */
+    <T> List<T> withSoldOutPrices(Arithmetic<T> math, List<T> prices) {
+        List<T> raised = new ArrayList<>(prices);
+        for (int buyer = 0; buyer < buyers(); buyer++) {
+            T cost = leastCost(math, prices, wants.get(buyer).stream());
+            for (Want want : unmetWants.get(buyer)) {
+                T deterring = math.times(cost, math.of(want.utility()));
+                if (math.isPositive(math.minus(deterring, raised.get(want.good())))) {
+                    raised.set(want.good(), deterring);
+                }
+            }
+        }
+        return raised;
+    }
+
+    /** The least money for a unit of utility among these goods. */
+    private static <T> T leastCost(Arithmetic<T> math, List<T> prices, Stream<Want> goods) {
+        return goods.map(want -> math.over(prices.get(want.good()), math.of(want.utility())))
+                .reduce(math::min)
+                .orElse(math.zero);
     }
 
     /** Starts a sparse market in which all budgets and supplies are 1 and all utilities are 0. */
@@ -116,11 +154,9 @@ public final class FisherMarket {
         List<T> spent = math.zeros(buyers());
         List<T> utilities = math.zeros(buyers());
         List<T> sold = math.zeros(goods());
-        List<T> leastCost = wants.stream()
-                .map(row -> row.stream()
-                        .map(want -> math.over(prices.get(want.good()), math.of(want.utility())))
-                        .reduce(math::min)
-                        .orElse(math.zero))
+        List<T> leastCost = IntStream.range(0, buyers())
+                .mapToObj(buyer -> leastCost(
+                        math, prices, Stream.concat(wants.get(buyer).stream(), unmetWants.get(buyer).stream())))
                 .toList();
         double optimality = 0;
         for (Purchase<T> purchase : allocation) {
@@ -148,7 +184,9 @@ public final class FisherMarket {
         }
         double clearing = 0;
         for (int good = 0; good < goods(); good++) {
-            double excess = excess(math, sold.get(good), math.of(supplies.get(good)));
+            double excess = isSoldOut(good)
+                    ? (math.isPositive(sold.get(good)) ? 1 : 0)
+                    : excess(math, sold.get(good), math.of(supplies.get(good)));
             clearing = Math.max(clearing, math.isPositive(prices.get(good)) ? Math.abs(excess) : excess);
         }
         return new Equilibrium<>(prices, utilities, allocation, objective, new Residuals(budget, clearing, optimality));
@@ -190,9 +228,8 @@ public final class FisherMarket {
             return this;
         }
 
-        /** Sets the units on sale, which must be positive. */
+        /** Sets the units on sale; 0 if the good is sold out. */
         public Builder supply(int good, Number units) {
-            checkArgument(units.doubleValue() > 0, "expected a positive supply of good %s, got %s", good, units);
             supplies.set(checkIndex("good", good, supplies.size()), input("the supply of good", good, units));
             return this;
         }

@@ -105,7 +105,9 @@ final class FisherSolver {
             return Optional.empty();
         }
         List<T> prices = IntStream.range(0, market.goods())
-                .mapToObj(good -> math.over(forest.money(pools.size() + good), supplies.get(good)))
+                .mapToObj(good -> market.isSoldOut(good)
+                        ? math.zero
+                        : math.over(forest.money(pools.size() + good), supplies.get(good)))
                 .toList();
         List<Purchase<T>> allocation = new ArrayList<>();
         for (int edge : support.stream().toArray()) {
@@ -119,6 +121,6 @@ final class FisherSolver {
         }
         allocation.removeIf(purchase -> !math.isPositive(purchase.quantity()));
         allocation.sort(Comparator.<Purchase<T>>comparingInt(Purchase::buyer).thenComparingInt(Purchase::good));
-        return Optional.of(market.assess(math, prices, allocation));
+        return Optional.of(market.assess(math, market.withSoldOutPrices(math, prices), allocation));
     }
 }

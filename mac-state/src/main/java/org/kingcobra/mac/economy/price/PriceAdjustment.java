@@ -83,6 +83,7 @@ public final class PriceAdjustment {
     /**
      * Buyers bid on each good in proportion to the utility that it gave them in the last round. They start with equal
      * bids on the goods they want. Returns a series per good, which converges to the equilibrium price.
+     * A good that is sold out gets no bids, so its series stays at 0.
      * Source: Birnbaum, Devanur and Xiao, EC 2011.
      */
     public static List<PriceSeries> proportionalResponse(FisherMarket market, int rounds) {
