@@ -103,6 +103,15 @@
             <groupId>blue.strategic.parquet</groupId>
             <artifactId>parquet-floor</artifactId>
         </dependency>
+        <dependency>
+            <groupId>io.airlift</groupId>
+            <artifactId>aircompressor</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.duckdb</groupId>
+            <artifactId>duckdb_jdbc</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- optional for who embeds bft-core; the command line brings it -->
         <dependency>
             <groupId>software.amazon.cryptools</groupId>

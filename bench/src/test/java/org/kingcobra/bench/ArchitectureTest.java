@@ -83,9 +83,9 @@ class ArchitectureTest {
                             && access.getName().matches("integer|binary|setInteger")));
 
     @ArchTest
-    static final ArchRule onlyTheFlowCommandsKnowParquet = noClasses()
+    static final ArchRule onlyTheTableReaderKnowsParquet = noClasses()
             .that()
-            .resideOutsideOfPackage("org.kingcobra.cli.flow")
+            .resideOutsideOfPackage("org.kingcobra.cli.table")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("..parquet..", "org.apache.hadoop..");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,11 +21,15 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
+import org.kingcobra.cli.table.SourceFile;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.mac.economy.price.Equilibrium;
 import org.kingcobra.mac.economy.price.Equilibrium.Purchase;
 import org.kingcobra.mac.economy.price.FisherMarket;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -40,6 +45,8 @@ import picocli.CommandLine.Spec;
             "  {\"money\": [1, 2], \"utilities_buyer_by_good\": [[1, 0], [3, 1]]}",
             "  {\"money\": [1, 2], \"utilities_sparse\": [[0, 0, 1], [1, 0, 3], [1, 1, 1]]}",
             "Optional fields: name, goods, supply. Several markets: {\"cases\": [...]}.",
+            "A table has the columns buyer,budget and one for each good, with an optional row supply.",
+            "Or it has the columns buyer,good,utility,budget and optionally supply.",
             "See docs/prices.md."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -119,7 +126,7 @@ final class EquilibriumCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--input", paramLabel = "FILE", description = "markets as JSON")
+    @Option(names = "--input", paramLabel = "FILE", description = "markets as JSON, or one as a CSV or Parquet table")
     private @Nullable Path input;
 
     @ArgGroup(exclusive = false)
@@ -130,6 +137,18 @@ final class EquilibriumCommand implements Callable<Integer> {
 
     @Option(names = "--json", description = "one JSON object with all prices, utilities and purchases")
     private boolean json;
+
+    @Option(
+            names = "--buyer-column",
+            paramLabel = "NAME",
+            description = "a table's column with the names of the buyers")
+    private Optional<String> buyerColumn = Optional.empty();
+
+    @Option(names = "--budget-column", paramLabel = "NAME", description = "a table's column with their money")
+    private Optional<String> budgetColumn = Optional.empty();
+
+    @Mixin
+    private TableOptions tableOptions;
 
     @Override
     public Integer call() throws UsageException, IOException {
@@ -143,16 +162,15 @@ final class EquilibriumCommand implements Callable<Integer> {
                 writer.writeNumberField("version", 1);
                 writer.writeArrayFieldStart("cases");
                 for (NamedMarket market : markets) {
-                    write(writer, market.name(), solve(market));
+                    write(writer, market, solve(market));
                 }
                 writer.writeEndArray();
                 writer.writeEndObject();
             }
             out.print('\n');
         } else {
-            out.print(markets.stream()
-                    .map(market -> text(market.name(), solve(market)))
-                    .collect(Collectors.joining("\n")));
+            out.print(
+                    markets.stream().map(market -> text(market, solve(market))).collect(Collectors.joining("\n")));
         }
         out.flush();
         return ExitCode.OK;
@@ -160,13 +178,36 @@ final class EquilibriumCommand implements Callable<Integer> {
 
     private List<NamedMarket> markets() throws UsageException {
         if (random != null && input == null) {
+            checkNoTableOptions();
             return List.of(random.draw());
         }
         if (random != null || input == null) {
             throw new UsageException("expected either --input FILE or --random N; try: kingcobra help equilibrium");
         }
+        try (SourceFile file = SourceFile.open(input)) {
+            boolean isJson = file.name().endsWith(".json") || file.firstLine().startsWith("{");
+            return isJson ? readJson(file) : List.of(readTable(file));
+        } catch (IOException e) {
+            throw SourceFile.unreadable(input.toString(), e);
+        }
+    }
+
+    private void checkNoTableOptions() throws UsageException {
+        if (buyerColumn.isPresent() || budgetColumn.isPresent() || !tableOptions.areDefault()) {
+            throw new UsageException("expected a table after --input, beside --where and the other options for tables");
+        }
+    }
+
+    private NamedMarket readTable(SourceFile file) throws UsageException {
+        MarketTable table = new MarketTable(Table.of(file, tableOptions), buyerColumn, budgetColumn);
+        spec.commandLine().getErr().println("kingcobra: read as: " + SafeText.line(table.description()));
+        return table.read();
+    }
+
+    private List<NamedMarket> readJson(SourceFile file) throws UsageException {
+        checkNoTableOptions();
         Set<String> ignored = new TreeSet<>();
-        List<NamedMarket> markets = MarketFile.read(input, ignored::add);
+        List<NamedMarket> markets = MarketFile.read(file, ignored::add);
         if (!ignored.isEmpty()) {
             spec.commandLine()
                     .getErr()
@@ -179,9 +220,15 @@ final class EquilibriumCommand implements Callable<Integer> {
         return exact ? named.market().solveExactly() : named.market().solve();
     }
 
-    private static void write(JsonGenerator writer, String name, Equilibrium<?> result) throws IOException {
+    private static void write(JsonGenerator writer, NamedMarket market, Equilibrium<?> result) throws IOException {
         writer.writeStartObject();
-        writer.writeStringField("name", name);
+        writer.writeStringField("name", market.name());
+        if (!market.goods().isEmpty()) {
+            writer.writeFieldName("good_names");
+            write(writer, market.goods());
+            writer.writeFieldName("buyer_names");
+            write(writer, market.buyers());
+        }
         writer.writeFieldName("prices");
         write(writer, result.prices());
         writer.writeFieldName("utilities");
@@ -209,34 +256,36 @@ final class EquilibriumCommand implements Callable<Integer> {
         writer.writeEndArray();
     }
 
-    private static String text(String name, Equilibrium<?> result) {
+    private static String text(NamedMarket market, Equilibrium<?> result) {
         int buyers = result.utilities().size();
         int goods = result.prices().size();
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT,
                 "%s: %d buyers, %d goods, objective %.12g, certified with residual %.1e",
-                SafeText.line(name),
+                SafeText.line(market.name()),
                 buyers,
                 goods,
                 result.objective(),
                 result.certificate().max()));
         lines.add(row("good", "price", ""));
         IntStream.range(0, Math.min(goods, ROWS_SHOWN))
-                .forEach(good -> lines.add(row(good, number(result.prices().get(good)), "")));
+                .forEach(good ->
+                        lines.add(row(market.good(good), number(result.prices().get(good)), "")));
         lines.add(row("buyer", "utility", "buys"));
         IntStream.range(0, Math.min(buyers, ROWS_SHOWN))
-                .forEach(buyer -> lines.add(row(buyer, number(result.utilities().get(buyer)), bundle(result, buyer))));
+                .forEach(buyer -> lines.add(row(
+                        market.buyer(buyer), number(result.utilities().get(buyer)), bundle(market, result, buyer))));
         if (Math.max(buyers, goods) > ROWS_SHOWN) {
             lines.add("Each table shows at most " + ROWS_SHOWN + " rows; --json prints all.");
         }
         return String.join("\n", lines) + "\n";
     }
 
-    private static String bundle(Equilibrium<?> result, int buyer) {
+    private static String bundle(NamedMarket market, Equilibrium<?> result, int buyer) {
         List<String> parts = result.allocation().stream()
                 .filter(one -> one.buyer() == buyer)
-                .map(one -> number(one.quantity()) + " of good " + one.good())
+                .map(one -> number(one.quantity()) + " of good " + market.good(one.good()))
                 .toList();
         return parts.isEmpty() ? "nothing" : String.join(", ", parts);
     }

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.SourceFile;
 import org.kingcobra.mac.economy.price.FisherMarket;
 
 /** Reads markets from JSON in the format of docs/prices.md. Decimals are read exactly. */
@@ -26,7 +26,20 @@ final class MarketFile {
     private static final String DENSE = "utilities_buyer_by_good";
     private static final String SPARSE = "utilities_sparse";
 
-    record NamedMarket(String name, FisherMarket market) {}
+    /** A market with the names of its buyers and goods. The lists are empty where they are only numbered. */
+    record NamedMarket(String name, FisherMarket market, List<String> buyers, List<String> goods) {
+        NamedMarket(String name, FisherMarket market) {
+            this(name, market, List.of(), List.of());
+        }
+
+        String buyer(int index) {
+            return buyers.isEmpty() ? Integer.toString(index) : SafeText.line(buyers.get(index));
+        }
+
+        String good(int index) {
+            return goods.isEmpty() ? Integer.toString(index) : SafeText.line(goods.get(index));
+        }
+    }
 
     private interface Element<T> {
         T read() throws IOException;
@@ -59,10 +72,11 @@ final class MarketFile {
     }
 
     /** Reads every market of a file, and passes the names of unknown fields to {@code ignored}. */
-    static List<NamedMarket> read(Path file, Consumer<String> ignored) throws UsageException {
+    static List<NamedMarket> read(SourceFile file, Consumer<String> ignored) throws UsageException {
         try (JsonParser json = new JsonFactory()
                 .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-                .createParser(file.toFile())) {
+                .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
+                .createParser(file.text())) {
             try {
                 json.nextToken();
                 List<NamedMarket> markets = new MarketFile(json, ignored).markets();
@@ -71,11 +85,11 @@ final class MarketFile {
             } catch (IllegalArgumentException | JsonProcessingException e) {
                 String reason =
                         e instanceof JsonProcessingException syntax ? syntax.getOriginalMessage() : e.getMessage();
-                throw new UsageException(
-                        SafeText.line(file + ", line " + json.currentLocation().getLineNr() + ": " + reason));
+                throw new UsageException(SafeText.line(
+                        file.name() + ", line " + json.currentLocation().getLineNr() + ": " + reason));
             }
         } catch (IOException e) {
-            throw new UsageException(SafeText.line("expected a readable file after --input: " + e.getMessage()));
+            throw SourceFile.unreadable(file.name(), e);
         }
     }
 

@@ -11,11 +11,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.apache.parquet.schema.MessageTypeParser;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.TableWriter;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 import picocli.CommandLine.Command;
@@ -80,17 +80,13 @@ final class ExportCommand implements Callable<Integer> {
         return output.resolve(table + "." + format.name().toLowerCase(Locale.ROOT));
     }
 
-    private static TableFiles.Output create(Path file, String fields) throws IOException {
-        return TableFiles.create(file, MessageTypeParser.parseMessageType("message row { " + fields + " }"));
-    }
-
     /** The tables get their names only when both are complete. */
     private void export() throws IOException, UsageException {
         Path hopsDraft = file(".partial-hops");
         Path edgesDraft = file(".partial-edges");
         try {
             List<Edge<String>> edges = writeHops(hopsDraft).edges();
-            try (TableFiles.Output table = create(edgesDraft, EDGE)) {
+            try (TableWriter table = TableWriter.create(edgesDraft, EDGE)) {
                 edges.forEach(edge -> table.write(List.of(edge.payer(), edge.payee(), edge.amount(), edge.payments())));
             }
             Files.move(edgesDraft, file("edges"));
@@ -106,7 +102,7 @@ final class ExportCommand implements Callable<Integer> {
 
     private MoneyFlowGraph<String> writeHops(Path file) throws IOException, UsageException {
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
-        try (TableFiles.Output table = create(file, HOP)) {
+        try (TableWriter table = TableWriter.create(file, HOP)) {
             source.read(row -> {
                 graph.add(row.payer(), row.payee(), row.amount(), row.payments());
                 List<Object> cells =

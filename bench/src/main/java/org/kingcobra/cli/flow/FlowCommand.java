@@ -3,18 +3,16 @@ package org.kingcobra.cli.flow;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Streams;
-import com.google.common.primitives.Doubles;
+import com.google.common.primitives.Longs;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -25,11 +23,9 @@ import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.economy.flow.FlowWindows;
-import org.kingcobra.mac.economy.flow.GainCycles;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.economy.flow.PovertyProgramme;
 import org.kingcobra.mac.economy.flow.TrailAudit;
-import org.kingcobra.mac.economy.price.PriceSeries;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.picture.HtmlReport;
 import picocli.CommandLine.Command;
@@ -56,7 +52,7 @@ final class FlowCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "TIME",
             description = "the first time to include: a hop number, or a table's time")
-    private String from = "0";
+    private Optional<String> from = Optional.empty();
 
     @Option(names = "--until", paramLabel = "TIME", description = "the first time to leave out")
     private Optional<String> until = Optional.empty();
@@ -149,7 +145,6 @@ final class FlowCommand implements Callable<Integer> {
     }
 
     private void checkOptions() throws UsageException, IOException {
-
         checkArgument(hub.isPresent() == rate.isPresent(), "expected --tax-hub and --tax-rate together");
         rate.ifPresent(given -> checkArgument(
                 given.scale() >= 0 && given.scale() <= 18 && Rational.of(given).isProbability(),
@@ -172,8 +167,11 @@ final class FlowCommand implements Callable<Integer> {
     }
 
     private MoneyFlowGraph<String> read(Optional<FlowWindows<String>> windows) throws UsageException {
-        long first = PaymentSource.time(from);
-        long last = until.map(text -> Math.max(0, PaymentSource.time(text)) - 1).orElse(Long.MAX_VALUE);
+        long first = from.map(FlowCommand::time).orElse(0L);
+        long last = until.map(text -> Math.max(0, time(text)) - 1).orElse(Long.MAX_VALUE);
+        if (from.isEmpty() && until.isEmpty() && window.isEmpty()) {
+            input.ignoreTimes();
+        }
         checkArgument(first <= last, "expected --from before --until");
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
         input.read(row -> {
@@ -189,7 +187,36 @@ final class FlowCommand implements Callable<Integer> {
                         timed -> timed.add(row.time(), row.payer(), row.payee(), row.amount(), row.payments()));
             }
         });
+        Stream.concat(from.stream(), until.stream()).forEach(this::checkKindOfTime);
+        checkArgument(
+                policy.length == 0
+                        || input.table().filter(PaymentTable::isUnitChosenHere).isEmpty(),
+                "expected --decimals beside --redistribute, whose numbers are in the unit of the results");
         return graph.build();
+    }
+
+    /** A date as seconds since 1970, or another whole number as it is. */
+    private static long time(String text) {
+        return PaymentTimes.date(text)
+                .or(() -> Optional.ofNullable(Longs.tryParse(text)))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "expected a whole number or an ISO 8601 date as time, got " + SafeText.of(text)));
+    }
+
+    /** A date would lie after all hops and steps, and a year such as 2026 before all dates. */
+    private void checkKindOfTime(String bound) {
+        if (input.table().filter(PaymentTable::hasDates).isPresent()) {
+            checkArgument(
+                    !bound.matches("[1-9]\\d{0,7}"),
+                    "expected a date such as 2026-01-31 after --from and --until, since the table has dates, got %s",
+                    bound);
+        } else {
+            checkArgument(
+                    Longs.tryParse(bound) != null,
+                    "expected a whole number after --from and --until, since the input has no dates, got %s;"
+                            + " for a table, see --columns time=NAME and --time-unit",
+                    bound);
+        }
     }
 
     private FlowReport analyse() throws UsageException {
@@ -201,7 +228,11 @@ final class FlowCommand implements Callable<Integer> {
             ends = ends.isEmpty() ? List.of(SampleEconomy.MINT, SampleEconomy.TAX_OFFICE) : ends;
         }
         Stream.concat(exemptNames.stream(), hub.stream()).forEach(name -> exempt.add(party(graph, name)));
-        FlowReport report = new FlowReport(graph, input.description(), input.warnings());
+        FlowReport report = new FlowReport(
+                graph,
+                input.description(),
+                input.warnings(),
+                input.table().map(PaymentTable::unit).orElse(""));
         hub.ifPresent(name -> report.addColoredMoney(party(graph, name), rate.orElseThrow(), exempt));
         if (!ends.isEmpty()) {
             report.addMaximumFlow(party(graph, ends.get(0)), party(graph, ends.get(1)), windows);
@@ -212,26 +243,21 @@ final class FlowCommand implements Callable<Integer> {
         report.addStructure(degrees[0], degrees[1]);
         report.addAnomalies(exempt);
         if (exchanges.isPresent()) {
-            List<GainCycles.Exchange<String>> all = new ArrayList<>();
-            TableFiles.read(
-                    exchanges.get(),
-                    List.of("from", "to", "given", "received"),
-                    row -> all.add(new GainCycles.Exchange<>(
-                            row.text("from"), row.text("to"), row.whole("given"), row.whole("received"))));
-            report.addGainCycles(all);
+            report.addGainCycles(SideTables.exchanges(exchanges.get()));
         }
         if (trails.coins() > 0) {
             report.addTrails(trails);
         }
         if (prices.isPresent() || input.isSample) {
-            report.addPrices(prices.isPresent() ? readPrices(prices.get()) : input.prices());
+            report.addPrices(prices.isPresent() ? SideTables.prices(prices.get()) : input.prices());
         }
         windows.ifPresent(timed -> report.addWindows(timed.graphs()));
         return report;
     }
 
     /** By its name, or by the start of its name if no other party shares that. */
-    private static String party(MoneyFlowGraph<String> graph, String name) {
+    private static String party(MoneyFlowGraph<String> graph, String given) {
+        String name = graph.contains(given) ? given : PaymentTable.canonical(given);
         List<String> matches = graph.contains(name)
                 ? List.of(name)
                 : graph.parties().stream()
@@ -244,24 +270,6 @@ final class FlowCommand implements Callable<Integer> {
                 matches.size(),
                 HtmlReport.cell(matches.isEmpty() ? graph.parties() : matches));
         return matches.get(0);
-    }
-
-    private static List<PriceSeries> readPrices(Path file) throws UsageException {
-        Map<String, TreeMap<Long, PriceSeries.Point>> goods = new LinkedHashMap<>();
-        TableFiles.read(file, List.of("good", "period", "price"), row -> {
-            double price = Optional.ofNullable(Doubles.tryParse(row.text("price")))
-                    .orElseThrow(() -> new IllegalArgumentException("expected a number as price"));
-            PriceSeries.Point point = new PriceSeries.Point(PaymentSource.time(row.text("period")), price);
-            checkArgument(
-                    goods.computeIfAbsent(row.text("good"), absent -> new TreeMap<>())
-                                    .put(point.period(), point)
-                            == null,
-                    "expected one price for each good and period");
-        });
-        return goods.entrySet().stream()
-                .map(good -> new PriceSeries(
-                        good.getKey(), List.copyOf(good.getValue().values())))
-                .toList();
     }
 
     /** Contributes this command. */

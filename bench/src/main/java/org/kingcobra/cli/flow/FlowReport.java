@@ -63,7 +63,8 @@ final class FlowReport {
     private final Map<String, LorenzCurve> curves = new LinkedHashMap<>();
     private final Map<String, String> charts = new LinkedHashMap<>();
 
-    FlowReport(MoneyFlowGraph<String> graph, String source, long warnings) {
+    /** @param unit of all amounts, such as 0.01 EUR; empty if they are as in the input */
+    FlowReport(MoneyFlowGraph<String> graph, String source, long warnings, String unit) {
         this.graph = graph;
         graph.parties().stream()
                 .filter(party -> graph.storage(party) >= 0)
@@ -72,28 +73,19 @@ final class FlowReport {
         LorenzCurve received = LorenzCurve.of(Lists.transform(graph.parties(), graph::inflow));
         curves.put("storage", stored);
         curves.put("inflow", received);
-        add(
-                "Money flow",
-                source,
-                ImmutableMap.of(
-                        "parties",
-                        graph.parties().size(),
-                        "edges",
-                        graph.edges().size(),
-                        "payments",
-                        graph.payments(),
-                        "volume",
-                        graph.volume(),
-                        "Gini of storage",
-                        rounded(stored.gini()),
-                        "Gini of inflow",
-                        rounded(received.gini()),
-                        "self payments",
-                        graph.selfPayments(),
-                        "input warnings",
-                        warnings),
-                "",
-                Stream.empty());
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("parties", graph.parties().size());
+        figures.put("edges", graph.edges().size());
+        figures.put("payments", graph.payments());
+        figures.put("volume", graph.volume());
+        if (!unit.isEmpty()) {
+            figures.put("unit", unit);
+        }
+        figures.put("Gini of storage", rounded(stored.gini()));
+        figures.put("Gini of inflow", rounded(received.gini()));
+        figures.put("self payments", graph.selfPayments());
+        figures.put("input warnings", warnings);
+        add("Money flow", source, figures, "", Stream.empty());
     }
 
     private void add(String title, String note, Map<String, ?> figures, String columns, Stream<List<?>> rows) {

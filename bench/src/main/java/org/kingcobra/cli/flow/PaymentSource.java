@@ -1,19 +1,17 @@
 package org.kingcobra.cli.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Throwables;
-import com.google.common.primitives.Longs;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -34,11 +32,13 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.cli.flow.TableFiles.Row;
+import org.kingcobra.cli.table.SourceFile;
+import org.kingcobra.cli.table.Table;
 import org.kingcobra.mac.HopReader;
 import org.kingcobra.mac.HyperLedgerText;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.economy.price.PriceSeries;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -48,12 +48,7 @@ import picocli.CommandLine.Spec;
 final class PaymentSource {
     private static final int WARNINGS_MAX = 20;
     private static final int PROGRESS_ROWS = 1 << 16;
-    private static final Pattern AMOUNT = Pattern.compile("\\d{1,30}(\\.\\d{1,30})?([eE][+-]?\\d{1,2})?");
-    private static final List<List<String>> COLUMN_NAMES = List.of(
-            List.of("payer", "from", "source", "sender", "buyer"),
-            List.of("payee", "to", "target", "receiver", "seller"),
-            List.of("amount", "value", "weight"),
-            List.of("time", "timestamp", "date"));
+    private static final Pattern HYPER_LEDGER = Pattern.compile("[^:]*:\\w*:#");
 
     @Spec
     private CommandSpec spec;
@@ -76,18 +71,8 @@ final class PaymentSource {
             description = "a CSV file with the columns party,name; parties of one name are merged")
     private Optional<Path> namesFile = Optional.empty();
 
-    @Option(
-            names = "--columns",
-            split = ",",
-            paramLabel = "NAME",
-            description = "the columns of payer, payee, amount and optionally time (default: by their names)")
-    private List<String> columns = new ArrayList<>();
-
-    @Option(
-            names = "--decimals",
-            paramLabel = "N",
-            description = "decimals of a table's amounts; with 2, all results are in cents (default: 0)")
-    private int decimals;
+    @Mixin
+    private PaymentOptions options;
 
     @Option(
             names = "--services",
@@ -104,6 +89,8 @@ final class PaymentSource {
     private List<Path> classPath = new ArrayList<>();
 
     private List<PriceSeries> prices = List.of();
+    private Optional<PaymentTable> table = Optional.empty();
+    private boolean needsTimes = true;
     private long warnings;
     private long rows;
 
@@ -121,6 +108,16 @@ final class PaymentSource {
         return prices;
     }
 
+    /** The table that was read; empty for a ledger. */
+    Optional<PaymentTable> table() {
+        return table;
+    }
+
+    /** Says that the times of the payments do not change the answer, so that a table need not settle them. */
+    void ignoreTimes() {
+        needsTimes = false;
+    }
+
     /** How often part of the input was left out. */
     long warnings() {
         return warnings;
@@ -129,15 +126,13 @@ final class PaymentSource {
     /** Streams all payments. An {@link IllegalArgumentException} of the consumer ends the reading. */
     void read(Consumer<PaymentRow> consumer) throws UsageException {
         checkArgument(isSample == input.isEmpty(), "expected either --input PATH or --sample");
-        checkArgument(decimals >= 0 && decimals <= 18, "expected --decimals from 0 to 18, got %s", decimals);
-        Map<String, String> names = new HashMap<>();
-        if (namesFile.isPresent()) {
-            TableFiles.read(
-                    namesFile.get(),
-                    List.of("party", "name"),
-                    row -> checkArgument(
-                            names.put(row.text("party"), row.text("name")) == null, "expected each party once"));
-        }
+        checkArgument(
+                Math.abs((long) options.decimals.orElse(0)) <= AmountScale.DECIMALS_MAX,
+                "expected --decimals from -%s to %s",
+                AmountScale.DECIMALS_MAX,
+                AmountScale.DECIMALS_MAX);
+        checkArgument(!options.isRounding || options.decimals.isPresent(), "expected --decimals beside --round");
+        Map<String, String> names = namesFile.isPresent() ? SideTables.names(namesFile.get()) : Map.of();
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         Consumer<PaymentRow> named = row -> {
             consumer.accept(new PaymentRow(
@@ -147,19 +142,22 @@ final class PaymentSource {
                     row.amount(),
                     row.payments(),
                     row.trace()));
-            if (++rows % PROGRESS_ROWS == 0) {
+            if (++rows % PROGRESS_ROWS == 0 && table.isEmpty()) {
                 progress.at("read " + rows + " rows");
             }
         };
-        if (input.isEmpty()) {
-            prices = SampleEconomy.play(seed, named);
-            return;
-        }
         try {
-            readPath(input.get(), named);
+            if (input.isEmpty()) {
+                prices = SampleEconomy.play(seed, named);
+            } else {
+                readPath(input.get(), named);
+            }
         } catch (IOException | MalformedStateException | ArchiveException e) {
-            throw TableFiles.unreadable(input.get(), e);
+            throw SourceFile.unreadable(description(), e);
         }
+        checkArgument(
+                table.isPresent() || options.areDefault(),
+                "expected a table beside --where, --columns and the other options for tables: export the ledger first");
         if (warnings > WARNINGS_MAX) {
             spec.commandLine().getErr().println("kingcobra: " + warnings + " rows were left out in all");
         }
@@ -170,23 +168,41 @@ final class PaymentSource {
         if (Files.exists(path.resolve("genesis"))) {
             readGroup(new StoredGroup(path), consumer);
         } else if (Files.isDirectory(path)) {
-            readTable(
-                    Stream.of("hops.parquet", "hops.csv")
-                            .map(path::resolve)
-                            .filter(Files::exists)
-                            .findFirst()
-                            .orElseThrow(
-                                    () -> new IOException("expected a folder with genesis, hops.parquet or hops.csv")),
-                    consumer);
-        } else if (!TableFiles.isParquet(path) && TableFiles.firstLine(path).contains(":#")) {
-            HyperLedgerText text = HyperLedgerText.parse(Files.readString(path));
+            Path hops = Stream.of("hops.parquet", "hops.csv")
+                    .map(path::resolve)
+                    .filter(Files::exists)
+                    .findFirst()
+                    .orElse(path);
+            try (Table parts = Table.open(hops, options.table)) {
+                readTable(parts, consumer);
+            }
+        } else {
+            readFile(path, consumer);
+        }
+    }
+
+    private void readFile(Path path, Consumer<PaymentRow> consumer) throws UsageException, IOException {
+        try (SourceFile file = SourceFile.open(path)) {
+            if (!HYPER_LEDGER.matcher(file.firstLine()).lookingAt()) {
+                readTable(Table.of(file, options.table), consumer);
+                return;
+            }
+            HyperLedgerText text = HyperLedgerText.parse(UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(file.text().readAllBytes()))
+                    .toString());
             text.refused().forEach(refusal -> warn(path + ":" + refusal.line() + ": " + refusal.reason()));
             text.entries()
                     .forEach(entry -> consumer.accept(new PaymentRow(
                             rows, entry.buyer(), entry.seller(), entry.coin().denomination(), 1, Optional.empty())));
-        } else {
-            readTable(path, consumer);
         }
+    }
+
+    private void readTable(Table rowsOfFile, Consumer<PaymentRow> consumer) throws UsageException {
+        rowsOfFile.reportTo(new ProgressPrinter(spec.commandLine().getErr()));
+        PaymentTable payments = new PaymentTable(rowsOfFile, options, needsTimes);
+        table = Optional.of(payments);
+        spec.commandLine().getErr().println("kingcobra: read as: " + SafeText.line(payments.description()));
+        payments.read(consumer, this::warn);
     }
 
     private void warn(String message) {
@@ -234,82 +250,6 @@ final class PaymentSource {
                     "expected public static List<Mount> mounts(Genesis) in " + name + " on --class-path, got "
                             + Throwables.getRootCause(e),
                     e);
-        }
-    }
-
-    private void readTable(Path file, Consumer<PaymentRow> consumer) throws UsageException {
-        List<String> chosen = new ArrayList<>();
-        TableFiles.read(file, header -> chosen.addAll(choose(header)), row -> {
-            PaymentRow payment;
-            try {
-                payment = parse(row, chosen);
-            } catch (IllegalArgumentException e) {
-                warn(file + ":" + row.number() + ": " + e.getMessage());
-                return;
-            }
-            consumer.accept(payment);
-        });
-    }
-
-    private List<String> choose(List<String> header) {
-        List<String> chosen = columns.isEmpty()
-                ? COLUMN_NAMES.stream()
-                        .map(names -> names.stream().filter(header::contains).findFirst())
-                        .takeWhile(Optional::isPresent)
-                        .map(Optional::get)
-                        .toList()
-                : TableFiles.lowerCase(columns);
-        checkArgument(
-                (chosen.size() == 3 || chosen.size() == 4) && header.containsAll(chosen),
-                "expected columns for payer, payee and amount, found %s: name them with --columns PAYER,PAYEE,AMOUNT[,TIME]",
-                header);
-        return chosen;
-    }
-
-    private PaymentRow parse(Row row, List<String> chosen) {
-        long time = chosen.size() > 3 ? time(row.text(chosen.get(3))) : rows;
-        long payments = row.has("payments") ? row.whole("payments") : 1;
-        checkArgument(time >= 0, "expected a time of at least 0, or a date from 1970 on");
-        checkArgument(payments >= 1, "expected at least 1 payment");
-        Optional<PaymentRow.Trace> trace = row.has("coin") && row.has("position")
-                ? Optional.of(new PaymentRow.Trace(
-                        row.whole("batch"), row.whole("coin"), row.whole("position"), row.text("kind")))
-                : Optional.empty();
-        return new PaymentRow(
-                time,
-                row.text(chosen.get(0)),
-                row.text(chosen.get(1)),
-                amount(row.text(chosen.get(2))),
-                payments,
-                trace);
-    }
-
-    private long amount(String text) {
-        BigDecimal amount = AMOUNT.matcher(text).matches() ? new BigDecimal(text) : BigDecimal.ZERO;
-        checkArgument(amount.signum() > 0, "expected a positive amount such as 1234.50, got '%s'", text);
-        try {
-            return amount.movePointRight(decimals).longValueExact();
-        } catch (ArithmeticException e) {
-            throw new IllegalArgumentException(
-                    "expected an amount below 2^63 with at most " + decimals + " decimals, got " + text
-                            + ": see --decimals",
-                    e);
-        }
-    }
-
-    /** A whole number as it is; an ISO 8601 date or time as seconds since 1970, in UTC unless it has an offset. */
-    static long time(String text) {
-        Long number = Longs.tryParse(text);
-        if (number != null) {
-            return number;
-        }
-        String iso = text.replace(' ', 'T') + (text.contains(":") ? "" : "T00:00");
-        try {
-            return OffsetDateTime.parse(iso.matches(".*T.*[Z+-].*") ? iso : iso + "Z")
-                    .toEpochSecond();
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException(
-                    "expected a whole number or an ISO 8601 date as time, got " + SafeText.of(text), e);
         }
     }
 }

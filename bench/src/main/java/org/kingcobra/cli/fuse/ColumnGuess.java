@@ -1,16 +1,16 @@
 package org.kingcobra.cli.fuse;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.cli.fuse.ReadingColumns.Names;
-import org.kingcobra.cli.fuse.TableSample.Kind;
+import org.kingcobra.cli.table.CellKind;
+import org.kingcobra.cli.table.Table;
 
 /** Finds the columns of a table: those that were asked for, else by usual names, else by what they hold. */
 final class ColumnGuess {
@@ -45,38 +45,54 @@ final class ColumnGuess {
     private static final List<String> ENDS = List.of("lo", "hi");
 
     /** Columns of numbers that count rows and measure nothing. */
-    private static final List<String> COUNTERS =
-            List.of("", "id", "entry_id", "index", "table", "no", "no.", "nr", "nr.");
+    private static final List<String> COUNTERS = List.of(
+            "",
+            "id",
+            "entry_id",
+            "index",
+            "table",
+            "no",
+            "no.",
+            "nr",
+            "nr.",
+            "#",
+            "record",
+            "scan",
+            "sample",
+            "unnamed: 0",
+            "__index_level_0__");
 
-    /**
-     * The columns that the user named.
-     *
-     * @param where what other columns must hold, by name
-     */
-    record Wanted(List<String> round, Optional<String> sensor, List<String> values, Map<String, String> where) {}
+    /** Columns that say what a value measures. */
+    private static final List<String> QUANTITIES = List.of(
+            "unit",
+            "units",
+            "unit_of_measurement",
+            "uom",
+            "_field",
+            "_measurement",
+            "measurement",
+            "metric",
+            "parameter",
+            "variable",
+            "quantity");
 
-    private final TableSample table;
-    private final Wanted wanted;
-    private final List<Kind> kinds;
+    /** The columns that the user named. */
+    record Wanted(List<String> round, Optional<String> sensor, List<String> values) {}
 
-    private ColumnGuess(TableSample table, Wanted wanted) {
+    private final Table table;
+
+    private ColumnGuess(Table table) {
         this.table = table;
-        this.wanted = wanted;
-        kinds = IntStream.range(0, table.header().size()).mapToObj(table::kind).toList();
     }
 
-    static ReadingColumns find(TableSample table, Wanted wanted) throws UsageException {
-        ColumnGuess guess = new ColumnGuess(table, wanted);
-        for (String name : guess.wantedNames()) {
-            if (!table.header().contains(name)) {
-                throw new UsageException(
-                        "expected a column " + SafeText.of(name) + ", got " + ReadingColumns.quoted(table.header()));
-            }
-        }
-        List<String> round = guess.round();
-        Optional<String> sensor = guess.sensor(round);
-        Names names = guess.values(round, sensor);
-        return ReadingColumns.in(table.header(), names).orElseThrow();
+    static ReadingColumns find(Table table, Wanted wanted) throws UsageException {
+        ColumnGuess guess = new ColumnGuess(table);
+        List<Integer> values = guess.columns(wanted.values());
+        List<Integer> round = wanted.round().isEmpty() ? guess.round() : guess.columns(wanted.round());
+        Optional<Integer> sensor = wanted.sensor().isPresent() || values.size() > 1
+                ? guess.columns(wanted.sensor().stream().toList()).stream().findFirst()
+                : guess.sensor(round);
+        return guess.values(round, sensor, values);
     }
 
     /** Whether a column is usually called so that holds times. */
@@ -84,21 +100,25 @@ final class ColumnGuess {
         return TIMES.contains(name.toLowerCase(Locale.ROOT));
     }
 
-    private List<String> wantedNames() {
-        List<String> names = new ArrayList<>(wanted.round());
-        wanted.sensor().ifPresent(names::add);
-        names.addAll(wanted.values());
-        names.addAll(wanted.where().keySet());
-        return names;
+    /** The columns that name the quantity or its unit, except those that the user has chosen by. */
+    static List<Integer> quantities(Table table, ReadingColumns columns) {
+        ColumnGuess guess = new ColumnGuess(table);
+        return guess.those(column ->
+                guess.isOneOf(QUANTITIES, column) && !columns.all().contains(column) && !table.isFiltered(column));
     }
 
-    private List<String> round() throws UsageException {
-        if (!wanted.round().isEmpty()) {
-            return wanted.round();
+    private List<Integer> columns(List<String> names) throws UsageException {
+        List<Integer> columns = new ArrayList<>();
+        for (String name : names) {
+            columns.add(table.column(name));
         }
-        List<String> dates = those(Kind.DATES);
-        List<String> clocks = those(Kind.TIMES_OF_DAY);
-        List<String> times = those(Kind.TIMES);
+        return columns;
+    }
+
+    private List<Integer> round() throws UsageException {
+        List<Integer> dates = those(CellKind.DATES);
+        List<Integer> clocks = those(CellKind.TIMES_OF_DAY);
+        List<Integer> times = those(CellKind.TIMES);
         if (times.isEmpty()
                 && dates.size() == 1
                 && clocks.size() == 1
@@ -110,100 +130,105 @@ final class ColumnGuess {
         return List.of(named(List.of(ROUND), column -> true)
                 .or(() -> named(TIMES, column -> true))
                 .or(() -> only(times))
-                .orElseThrow(() -> missing("--round-column", "the round or time of each reading", table.header())));
+                .orElseThrow(
+                        () -> missing("--round-column", "the round or time of each reading", those(column -> true))));
     }
 
-    private Optional<String> sensor(List<String> round) throws UsageException {
-        if (wanted.sensor().isPresent() || wanted.values().size() > 1) {
-            return wanted.sensor();
-        }
-        Predicate<String> isFree = column -> !round.contains(column);
-        List<String> texts = those(Kind.TEXT);
+    private Optional<Integer> sensor(List<Integer> round) throws UsageException {
+        Predicate<Integer> isFree = column -> !round.contains(column);
+        List<Integer> texts = those(CellKind.TEXT);
         texts.removeIf(column -> !isFree.test(column) || isConstant(column));
-        Optional<String> found = named(SENSORS, isFree).or(() -> only(texts));
+        if (texts.size() > 1) {
+            texts.removeIf(column -> isOneOf(QUANTITIES, column));
+        }
+        Optional<Integer> found = named(SENSORS, isFree).or(() -> only(texts));
         if (found.isEmpty() && !texts.isEmpty()) {
             throw missing("--sensor-column", "the sensor of each reading", texts);
         }
         return found;
     }
 
-    private Names values(List<String> round, Optional<String> sensor) throws UsageException {
-        List<String> taken = new ArrayList<>(round);
+    private ReadingColumns values(List<Integer> round, Optional<Integer> sensor, List<Integer> wanted)
+            throws UsageException {
+        List<Integer> taken = new ArrayList<>(round);
         sensor.ifPresent(taken::add);
-        if (wanted.values().stream().anyMatch(taken::contains)
-                || sensor.filter(round::contains).isPresent()) {
+        if (wanted.stream().anyMatch(taken::contains)
+                || sensor.filter(round::contains).isPresent()
+                || wanted.stream().distinct().count() < wanted.size()) {
             throw new UsageException("expected different columns for round, sensor and value");
         }
-        List<String> numbers = numbers(taken);
+        List<Integer> numbers = those(CellKind.NUMBERS);
+        numbers.removeIf(column -> taken.contains(column) || isOneOf(COUNTERS, column));
         if (sensor.isEmpty()) {
-            List<String> columns = wanted.values().isEmpty() ? numbers : wanted.values();
+            List<Integer> columns = wanted.isEmpty() ? ofUsualUnit(numbers) : wanted;
             if (columns.size() < 2) {
-                throw new UsageException("expected readings of several sensors, got values in "
-                        + ReadingColumns.quoted(columns) + " alone: put the files of the sensors together");
+                throw new UsageException("expected readings of several sensors, got values in " + table.names(columns)
+                        + " alone: put the files of the sensors together");
             }
-            return new Names(round, sensor, columns, false, wanted.where());
+            return new ReadingColumns(round, sensor, columns, false);
         }
-        if (wanted.values().isEmpty() && table.header().containsAll(ENDS)) {
-            return new Names(round, sensor, ENDS, true, wanted.where());
+        if (wanted.size() > 1) {
+            throw new UsageException("expected --value-column once beside --sensor-column");
         }
-        Predicate<String> isFree = column -> !taken.contains(column);
-        Optional<String> value = wanted.values().stream()
+        if (wanted.isEmpty() && table.header().containsAll(ENDS)) {
+            return new ReadingColumns(round, sensor, columns(ENDS), true);
+        }
+        Predicate<Integer> isFree = column -> !taken.contains(column);
+        int value = wanted.stream()
                 .findFirst()
                 .or(() -> named(VALUES, isFree))
                 .or(() -> only(numbers))
-                .or(() -> only(table.header().stream().filter(isFree).toList()));
-        return new Names(
-                round,
-                sensor,
-                List.of(value.orElseThrow(() -> missing(
-                        "--value-column", "the values (again for another, if each sensor has its column)", numbers))),
-                false,
-                wanted.where());
+                .or(() -> only(those(isFree)))
+                .orElseThrow(() -> missing(
+                        "--value-column", "the values (again for another, if each sensor has its column)", numbers));
+        return new ReadingColumns(round, sensor, List.of(value), false);
     }
 
-    /** Columns that may hold values: those of numbers in the unit of the first. */
-    private List<String> numbers(List<String> taken) {
-        List<String> numbers = those(Kind.NUMBERS);
-        numbers.removeAll(taken);
-        numbers.removeIf(column -> COUNTERS.contains(column.toLowerCase(Locale.ROOT)));
-        Optional<String> unit = numbers.stream().findFirst().map(this::unit);
-        numbers.removeIf(column -> !unit.equals(Optional.of(unit(column))));
-        return numbers;
+    /** The columns in the unit that most of them have. The others measure something else. */
+    private List<Integer> ofUsualUnit(List<Integer> numbers) throws UsageException {
+        Map<String, List<Integer>> byUnit = new LinkedHashMap<>();
+        numbers.forEach(column -> byUnit.computeIfAbsent(table.unit(column), unused -> new ArrayList<>())
+                .add(column));
+        int most = byUnit.values().stream().mapToInt(List::size).max().orElse(0);
+        byUnit.values().removeIf(columns -> columns.size() < most);
+        if (byUnit.size() > 1) {
+            throw missing("--value-column", "each sensor, since the columns have different units", numbers);
+        }
+        return byUnit.values().stream().findFirst().orElse(numbers);
     }
 
     /** Whether it says the same in every row, as what is measured and where it is kept do. */
-    private boolean isConstant(String column) {
-        return cells(column).stream().distinct().count() == 1 && table.rows().size() > 1;
+    private boolean isConstant(int column) {
+        List<String> cells = table.sample(column);
+        return cells.stream().distinct().count() == 1 && cells.size() > 1;
     }
 
-    private List<String> cells(String column) {
-        return table.cells(table.header().indexOf(column));
+    private boolean isOneOf(List<String> names, int column) {
+        return names.contains(table.header().get(column).toLowerCase(Locale.ROOT));
     }
 
-    private String unit(String column) {
-        return NumberText.of(cells(column)).map(NumberText::unit).orElse("");
+    private List<Integer> those(CellKind kind) {
+        return those(column -> table.kind(column) == kind);
     }
 
-    private List<String> those(Kind kind) {
-        return new ArrayList<>(IntStream.range(0, table.header().size())
-                .filter(column -> kinds.get(column) == kind)
-                .mapToObj(table.header()::get)
-                .toList());
+    private List<Integer> those(Predicate<Integer> test) {
+        return new ArrayList<>(
+                IntStream.range(0, table.header().size()).boxed().filter(test).toList());
     }
 
     /** The column with the first of these names that there is, in any case of letters. */
-    private Optional<String> named(List<String> names, Predicate<String> isFree) {
+    private Optional<Integer> named(List<String> names, Predicate<Integer> isFree) {
         return names.stream()
-                .flatMap(name -> table.header().stream().filter(isFree).filter(name::equalsIgnoreCase))
+                .flatMap(name -> those(isFree).stream().filter(column -> isOneOf(List.of(name), column)))
                 .findFirst();
     }
 
-    private static Optional<String> only(List<String> columns) {
+    private static Optional<Integer> only(List<Integer> columns) {
         return columns.size() == 1 ? Optional.of(columns.get(0)) : Optional.empty();
     }
 
-    private static UsageException missing(String option, String what, List<String> candidates) {
-        return new UsageException(
-                "expected " + option + " NAME for " + what + ", one of " + ReadingColumns.quoted(candidates));
+    private UsageException missing(String option, String what, List<Integer> candidates) {
+        return new UsageException("expected " + option + " NAME for " + what + ", one of "
+                + Table.listed(candidates.stream().map(table.header()::get).toList()));
     }
 }

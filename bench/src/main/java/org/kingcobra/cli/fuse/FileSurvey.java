@@ -62,6 +62,7 @@ final class FileSurvey implements ReadingsFile.Sink {
         private Optional<Object> lastRound = Optional.empty();
         private Optional<Ends> lastEnds = Optional.empty();
         private boolean repeats;
+        private boolean isInFirstRound;
         private long earliestNanos = Long.MAX_VALUE;
         private long latestNanos = Long.MIN_VALUE;
         private long readings;
@@ -74,9 +75,12 @@ final class FileSurvey implements ReadingsFile.Sink {
 
     private final String file;
     private final Consumer<String> report;
+    private final Optional<ErrorCodes> errorCodes;
+    private final BigDecimal halfWidth;
     private final Map<String, Facts> sensors = new LinkedHashMap<>();
     private final Set<Order> orders = EnumSet.allOf(Order.class);
     private Optional<Label> last = Optional.empty();
+    private Optional<Object> firstRound = Optional.empty();
     private int decimals;
 
     /** How many numbers other than 0 have so many decimals. */
@@ -86,20 +90,25 @@ final class FileSurvey implements ReadingsFile.Sink {
     private long malformed;
     private boolean isJoined;
 
-    private FileSurvey(String file, Consumer<String> report) {
-        this.file = file;
+    private FileSurvey(ReadingsFile file, Consumer<String> report) {
+        this.file = file.name();
+        errorCodes = file.areEnds() ? Optional.empty() : Optional.of(file.errorCodes());
+        halfWidth = file.halfWidth();
         this.report = report;
     }
 
     /** Reads the whole file once; each malformed line is reported as {@code FILE:LINE: expected ...}, up to a limit. */
     static FileSurvey of(ReadingsFile file, Consumer<String> report) throws UsageException {
-        FileSurvey survey = new FileSurvey(file.name(), report);
+        FileSurvey survey = new FileSurvey(file, report);
         file.forEach(survey);
         if (survey.malformed > REPORTED_MAX) {
             report.accept(file.name() + ": " + (survey.malformed - REPORTED_MAX) + " more malformed lines");
         }
         if (survey.sensors.isEmpty()) {
             throw new UsageException("expected at least one reading in " + file.name());
+        }
+        if (survey.errorCodes.isPresent()) {
+            survey.errorCodes.get().check();
         }
         return survey;
     }
@@ -110,6 +119,7 @@ final class FileSurvey implements ReadingsFile.Sink {
         if (!last.equals(Optional.of(round))) {
             last.ifPresent(before -> orders.removeIf(order -> order.compare(before, round) > 0));
             last = Optional.of(round);
+            firstRound = firstRound.or(() -> Optional.of(round.key()));
         }
         Facts facts = sensors.computeIfAbsent(sensor, unused -> new Facts());
         if (ends.isEmpty()) {
@@ -117,6 +127,7 @@ final class FileSurvey implements ReadingsFile.Sink {
         }
         BigDecimal lo = ends.get().lo();
         BigDecimal hi = ends.get().hi();
+        errorCodes.ifPresent(codes -> codes.add(lo.add(halfWidth)));
         BigDecimal width = hi.subtract(lo);
         decimals = Math.max(decimals, Math.max(lo.scale(), hi.scale()));
         if (lo.signum() != 0) {
@@ -131,6 +142,7 @@ final class FileSurvey implements ReadingsFile.Sink {
         facts.earliestNanos = Math.min(facts.earliestNanos, nanos);
         facts.latestNanos = Math.max(facts.latestNanos, nanos);
         facts.readings++;
+        facts.isInFirstRound |= key.equals(firstRound);
         facts.lastRound = key;
         facts.lastEnds = ends;
     }
@@ -164,6 +176,13 @@ final class FileSurvey implements ReadingsFile.Sink {
                 .filter(sensor -> sensor.getValue().readings == 0)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** How many sensors have no reading under the file's first label, or none under its last. */
+    long absentAtAnEnd() {
+        return sensors.values().stream()
+                .filter(facts -> !facts.isInFirstRound || !facts.lastRound.equals(last.map(Label::key)))
+                .count();
     }
 
     boolean isMalformed() {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.kingcobra.cli.table.Table;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
@@ -39,6 +40,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
     private long withoutQuorum;
     private long notUnique;
     private int overlapMax;
+    private boolean isRosterChanging;
     private String firstNotUnique = "";
 
     FuseAdvice(FusionParameters parameters, UnitScale scale, BigDecimal halfWidth) {
@@ -50,6 +52,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
     @Override
     public void round(RoundReadings round) {
         rounds++;
+        isRosterChanging |= round.sensors().size() < parameters.sensors();
         if (!round.isLabelUnique()) {
             firstNotUnique = notUnique++ == 0 ? round.label() : firstNotUnique;
             return;
@@ -58,7 +61,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
                 .filter(given -> given.size() == 1)
                 .map(given -> given.get(0))
                 .toList();
-        OptionalLong missing = BrooksIyengar.widthMissing(parameters, readings);
+        OptionalLong missing = BrooksIyengar.widthMissing(round.parameters(parameters.tau()), readings);
         if (missing.isPresent()) {
             measured++;
             halfWidthsToFuse.merge(told(missing.getAsLong()), 1L, Long::sum);
@@ -139,15 +142,20 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
         }
         long silent = rounds - notUnique - measured;
         if (10 * silent > rounds) {
-            lines.add("in " + silent + " of " + rounds + " rounds fewer than " + parameters.needed() + " of "
-                    + parameters.sensors() + " sensors have a reading" + together);
+            String enough = isRosterChanging
+                    ? "too few of the"
+                    : "fewer than " + parameters.needed() + " of " + parameters.sensors();
+            lines.add("in " + silent + " of " + rounds + " rounds " + enough + " sensors have a reading" + together);
         }
         if (withoutQuorum > 0) {
             String toFuse = halfWidthToFuse().map(FuseAdvice::plain).orElseThrow();
             String toAgree = halfWidthToAgree().map(FuseAdvice::plain).orElseThrow();
-            lines.add(fused + " of " + rounds + " rounds fuse: in others at most " + overlapMax + " of "
-                    + parameters.sensors() + " intervals meet, and " + parameters.needed()
-                    + " have to. Nine of ten rounds " + (silent > 0 ? "with enough readings " : "")
+            String meeting = isRosterChanging
+                    ? "too few intervals meet"
+                    : "at most " + overlapMax + " of " + parameters.sensors() + " intervals meet, and "
+                            + parameters.needed() + " have to";
+            lines.add(fused + " of " + rounds + " rounds fuse: in others " + meeting + ". Nine of ten rounds "
+                    + (silent > 0 ? "with enough readings " : "")
                     + (areEnds
                             ? "fuse if every interval grows by " + toFuse + " on both sides, and accuse nobody if by "
                             : "fuse with --half-width " + toFuse + ", and accuse nobody with ")
@@ -158,7 +166,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
                 .map(Map.Entry::getKey)
                 .toList();
         if (!always.isEmpty()) {
-            lines.add(ReadingColumns.quoted(always)
+            lines.add(Table.quoted(always)
                     + ": accused in nearly every round. Does it measure the same as the others,"
                     + " in the same unit? If not, --where or --value-column leaves it out");
         }

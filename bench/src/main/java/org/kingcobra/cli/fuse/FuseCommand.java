@@ -13,6 +13,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Table;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
@@ -64,6 +65,13 @@ final class FuseCommand implements Callable<Integer> {
             description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
     private Estimator estimator;
 
+    @Option(
+            names = "--roster",
+            paramLabel = "KIND",
+            description = "fixed: every sensor counts in every round; changing: only from its first reading to its last"
+                    + " (default: fixed, unless most rounds would have no answer)")
+    private Optional<SensorRoster.Kind> roster = Optional.empty();
+
     @Option(names = "--local", description = "fuse here, without a group")
     private boolean local;
 
@@ -86,12 +94,12 @@ final class FuseCommand implements Callable<Integer> {
         }
         Optional<String> wantedEngine = Engines.wanted(engine);
         PrintWriter err = spec.commandLine().getErr();
-        try (ReadingSource source = ReadingSource.open(input)) {
-            ReadingsFile file = ReadingsFile.open(source, options.wanted(), new ProgressPrinter(err));
+        try (Table table = options.open(input, new ProgressPrinter(err))) {
+            ReadingsFile file = new ReadingsFile(table, options.wanted());
             say("read as: " + file.description());
             FileSurvey survey = FileSurvey.of(file, err::println);
             if (!survey.silent().isEmpty()) {
-                say("no readings of " + ReadingColumns.quoted(survey.silent())
+                say("no readings of " + Table.quoted(survey.silent())
                         + ", which counts as silent in every round; --where leaves it out");
             }
             if (tau == null || file.lacksHalfWidth()) {
@@ -123,7 +131,8 @@ final class FuseCommand implements Callable<Integer> {
             printer.row(row);
             advice.row(row);
         };
-        RoundReader reader = new RoundReader(file, survey, options.rules(), parameters.tau(), scale);
+        RoundReader.Rounds reader =
+                new RoundReader(file, survey, options.rules(), parameters.tau(), scale).rounds(roster, this::say);
         RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
             advice.round(round);
             fusion.round(round);
@@ -135,11 +144,11 @@ final class FuseCommand implements Callable<Integer> {
         }
         String together = options.rules().isByInterval()
                 ? ": take longer ones, or add --hold 1h if the file holds only changes"
-                : new FuseTrial(file, survey, parameters, options.rules())
+                : new FuseTrial(file, survey, parameters, options.rules(), roster)
                         .interval(advice)
                         .map(length -> "; they report at times of their own: add --every " + length)
                         .orElse("");
-        advice.lines(file.names().areEnds(), together).forEach(this::say);
+        advice.lines(file.areEnds(), together).forEach(this::say);
         return survey.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
     }
 
@@ -148,7 +157,7 @@ final class FuseCommand implements Callable<Integer> {
         int sensors = survey.sensors().size();
         int usual = sensors > 3 ? (sensors - 1) / 3 : (sensors - 1) / 2;
         FusionParameters parameters = parameters(survey, tau == null ? usual : tau);
-        FuseTrial trial = new FuseTrial(file, survey, parameters, options.rules());
+        FuseTrial trial = new FuseTrial(file, survey, parameters, options.rules(), roster);
         List<String> missing = new ArrayList<>();
         List<String> fitting = new ArrayList<>();
         if (tau == null) {
@@ -195,8 +204,9 @@ final class FuseCommand implements Callable<Integer> {
                     round.isLabelUnique()
                             ? FusedRow.of(
                                     round.label(),
-                                    sensors,
-                                    BrooksIyengar.fuse(parameters, round.reports(), estimator, scratch))
+                                    round.ids(sensors),
+                                    BrooksIyengar.fuse(
+                                            round.parameters(parameters.tau()), round.reports(), estimator, scratch))
                             : FusedRow.notUnique(round.label()));
         }
     }

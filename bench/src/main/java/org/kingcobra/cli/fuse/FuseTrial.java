@@ -18,8 +18,15 @@ final class FuseTrial {
     private final FileSurvey survey;
     private final FusionParameters parameters;
     private final Rules rules;
+    private final Optional<SensorRoster.Kind> roster;
 
-    FuseTrial(ReadingsFile file, FileSurvey survey, FusionParameters parameters, Rules rules) {
+    FuseTrial(
+            ReadingsFile file,
+            FileSurvey survey,
+            FusionParameters parameters,
+            Rules rules,
+            Optional<SensorRoster.Kind> roster) {
+        this.roster = roster;
         this.file = file;
         this.survey = survey;
         this.parameters = parameters;
@@ -71,7 +78,9 @@ final class FuseTrial {
     private FuseAdvice advice(Rules tried) throws UsageException {
         UnitScale scale = survey.scale(parameters.tau());
         FuseAdvice advice = new FuseAdvice(parameters, scale, file.halfWidth());
-        new RoundReader(file, survey, tried, parameters.tau(), scale).forEach(advice);
+        new RoundReader(file, survey, tried, parameters.tau(), scale)
+                .rounds(roster, note -> {})
+                .forEach(advice);
         return advice;
     }
 }

@@ -47,33 +47,40 @@ final class GroupFusion implements RoundReader.Sink {
 
     private static final String CHANNEL = "file";
 
-    private final List<String> names;
-    private final FusedRow.Sink rows;
+    private final Task task;
+    private final List<Identity> identities;
     private final List<FusionClient> sensors;
     private final FusionClient owner;
-    private final FusionConfig config;
     private final List<RoundReadings> waiting = new ArrayList<>();
+
+    /** The sensors of the channel, and of the waiting rounds. */
+    private List<Integer> roster;
+
+    private FusionConfig config;
     private long nextRound;
 
     private GroupFusion(ReplicaGroup group, Task task) {
-        this.names = task.sensors();
-        this.rows = task.rows();
-        List<Identity> identities =
-                Stream.generate(Identities::generate).limit(names.size()).toList();
+        this.task = task;
+        identities = Stream.generate(Identities::generate)
+                .limit(task.sensors().size())
+                .toList();
         sensors = identities.stream().map(group::client).map(FusionClient::new).toList();
         owner = new FusionClient(group.client(Identities.generate()));
-        List<Sensor> listed = IntStream.range(0, identities.size())
-                .mapToObj(i -> new Sensor(identities.get(i).id(), "sensor-" + i))
-                .toList();
-        ChannelRules rules = new ChannelRules(
+        roster = IntStream.range(0, identities.size()).boxed().toList();
+        config = done(owner.create(CHANNEL, rules()));
+    }
+
+    private ChannelRules rules() {
+        return new ChannelRules(
                 new ChannelRules.Unit("unit", 0),
-                listed,
+                roster.stream()
+                        .map(i -> new Sensor(identities.get(i).id(), "sensor-" + i))
+                        .toList(),
                 task.parameters().tau(),
                 ReadingLimits.ANY,
                 task.estimator(),
                 CloseRule.BY_OWNER,
                 0);
-        config = done(owner.create(CHANNEL, rules));
     }
 
     /** What to fuse, how, and who takes the result. */
@@ -99,6 +106,11 @@ final class GroupFusion implements RoundReader.Sink {
 
     @Override
     public void round(RoundReadings round) {
+        if (!round.sensors().equals(roster)) {
+            fuseWaiting();
+            roster = round.sensors();
+            config = done(owner.reconfigure(CHANNEL, rules()));
+        }
         waiting.add(round);
         if (waiting.size() == FusionService.openRoundsMax(sensors.size())) {
             fuseWaiting();
@@ -111,17 +123,17 @@ final class GroupFusion implements RoundReader.Sink {
                 waiting.stream().filter(RoundReadings::isLabelUnique).toList();
         Iterator<FusionResult> results = unique.isEmpty() ? Collections.emptyIterator() : fuse(unique);
         for (RoundReadings round : waiting) {
-            rows.row(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round.label()));
+            task.rows().row(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round.label()));
         }
         waiting.clear();
     }
 
     private Iterator<FusionResult> fuse(List<RoundReadings> rounds) {
         List<CompletableFuture<FusionAnswer<List<FusionStatus>>>> submitted = new ArrayList<>();
-        for (int sensor = 0; sensor < sensors.size(); sensor++) {
+        for (int sensor = 0; sensor < roster.size(); sensor++) {
             List<Reading> signed = signed(sensor, rounds);
             if (!signed.isEmpty()) {
-                submitted.add(sensors.get(sensor).submit(config, signed));
+                submitted.add(sensors.get(roster.get(sensor)).submit(config, signed));
             }
         }
         submitted.forEach(answer -> done(answer).forEach(GroupFusion::expectTaken));
@@ -157,7 +169,7 @@ final class GroupFusion implements RoundReader.Sink {
         boolean contradicts = reports.contains(SensorReport.equivocator());
         return FusedRow.of(
                 round.label(),
-                names,
+                round.ids(task.sensors()),
                 contradicts
                         ? BrooksIyengar.fuse(
                                 config.rules().parameters(),

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Table;
 import org.kingcobra.demo.SensorField;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionService;
@@ -25,8 +26,8 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
     public static MeasuredField read(
             Path input, ReadingOptions options, Consumer<String> report, ProgressPrinter progress)
             throws UsageException {
-        try (ReadingSource source = ReadingSource.open(input)) {
-            ReadingsFile file = ReadingsFile.open(source, options.wanted(), progress);
+        try (Table table = options.open(input, progress)) {
+            ReadingsFile file = new ReadingsFile(table, options.wanted());
             if (file.lacksHalfWidth()) {
                 throw new UsageException("expected --half-width for a file with values");
             }

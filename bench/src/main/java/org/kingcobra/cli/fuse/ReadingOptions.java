@@ -1,24 +1,26 @@
 package org.kingcobra.cli.fuse;
 
-import com.google.common.base.Splitter;
 import java.math.BigDecimal;
-import java.util.LinkedHashMap;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;
+import org.kingcobra.cli.table.NumberText;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableOptions;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How a file of readings is to be understood; the same for every subcommand that reads one. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ReadingOptions {
-    private static final Splitter NAME_AND_VALUE = Splitter.on('=').limit(2);
     private static final Pattern SPAN = Pattern.compile("([1-9][0-9]{0,4})(ms|s|m|h|d)");
     private static final long SPAN_NANOS_MAX = TimeUnit.DAYS.toNanos(366);
 
@@ -71,16 +73,35 @@ public final class ReadingOptions {
     private List<String> valueColumns = List.of();
 
     @Option(
-            names = "--where",
-            paramLabel = "NAME=VALUE",
-            description =
-                    "only rows whose column NAME holds VALUE, in which * stands for any text; again for another column")
-    private List<String> where = List.of();
+            names = "--missing",
+            split = ",",
+            paramLabel = "CODE",
+            description = "numbers and words that stand for no reading, such as -127,ERR")
+    private List<String> missing = List.of();
+
+    @Option(
+            names = "--valid",
+            split = ",",
+            paramLabel = "NUMBER",
+            description = "numbers that are readings, although they look like error codes")
+    private List<BigDecimal> valid = List.of();
+
+    @Mixin
+    private TableOptions table;
+
+    /** Opens the file with these options. */
+    Table open(Path input, ProgressPrinter progress) throws UsageException {
+        Table opened = Table.open(input, table);
+        opened.reportTo(progress);
+        return opened;
+    }
 
     ReadingsFile.Wanted wanted() throws UsageException {
         return new ReadingsFile.Wanted(
-                new ColumnGuess.Wanted(roundColumns, Optional.ofNullable(sensorColumn), valueColumns, conditions()),
-                halfWidth());
+                new ColumnGuess.Wanted(roundColumns, Optional.ofNullable(sensorColumn), valueColumns),
+                halfWidth(),
+                missing,
+                valid);
     }
 
     /** Whether none of them is given. */
@@ -92,7 +113,9 @@ public final class ReadingOptions {
                 && roundColumns.isEmpty()
                 && sensorColumn == null
                 && valueColumns.isEmpty()
-                && where.isEmpty();
+                && missing.isEmpty()
+                && valid.isEmpty()
+                && table.areDefault();
     }
 
     private Optional<BigDecimal> halfWidth() throws UsageException {
@@ -142,20 +165,5 @@ public final class ReadingOptions {
             case "h" -> TimeUnit.HOURS;
             default -> TimeUnit.DAYS;
         };
-    }
-
-    private Map<String, String> conditions() throws UsageException {
-        Map<String, String> conditions = new LinkedHashMap<>();
-        for (String condition : where) {
-            List<String> parts = NAME_AND_VALUE.splitToList(condition);
-            if (parts.size() < 2) {
-                throw new UsageException("expected --where NAME=VALUE, got " + SafeText.of(condition));
-            }
-            if (conditions.put(parts.get(0), parts.get(1)) != null) {
-                throw new UsageException("expected --where once for each column, got column "
-                        + SafeText.of(parts.get(0)) + " twice: a row holds one value there");
-            }
-        }
-        return conditions;
     }
 }

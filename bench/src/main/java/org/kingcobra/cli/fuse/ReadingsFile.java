@@ -1,38 +1,36 @@
 package org.kingcobra.cli.fuse;
 
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
-import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.NumberText;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableRow;
+import org.kingcobra.cli.table.TimeText;
 
 /**
  * A table of sensor readings and how it is understood. Goes through it line by line, as often as it is asked to; a malformed line
  * costs its sensor the round.
  */
 final class ReadingsFile {
-    /** Often enough for a person who waits, seldom enough to cost nothing. */
-    private static final int LINES_BETWEEN_LOOKS = 1_000;
-
     /** Times that come in order where their texts do. */
     private static final Pattern TEXT_ORDER = Pattern.compile("\\d{4}-\\d{2}-\\d{2}|\\d{10}");
 
-    /** Of files that a shell takes as they are. */
-    private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_./-]+");
-
-    private final ReadingSource source;
-    private final TableSample sample;
+    private final Table table;
     private final ReadingColumns columns;
+    private final List<Integer> quantities;
     private final NumberText numbers;
     private final Optional<TimeText> times;
+    private final Wanted wanted;
     private final Optional<BigDecimal> halfWidth;
-    private final ProgressPrinter progress;
+    private final List<BigDecimal> missingNumbers;
 
     /**
      * What a round is called, and when it was.
@@ -46,8 +44,14 @@ final class ReadingsFile {
         }
     }
 
-    /** What the user says about the file. */
-    record Wanted(ColumnGuess.Wanted columns, Optional<BigDecimal> halfWidth) {}
+    /**
+     * What the user says about the file.
+     *
+     * @param missing words and numbers that stand for no reading
+     * @param valid numbers that are readings, although they look like error codes
+     */
+    record Wanted(
+            ColumnGuess.Wanted columns, Optional<BigDecimal> halfWidth, List<String> missing, List<BigDecimal> valid) {}
 
     /** The ends of an interval, exactly. */
     record Ends(BigDecimal lo, BigDecimal hi) {
@@ -68,41 +72,29 @@ final class ReadingsFile {
         default void malformed(long line, String expected) {}
     }
 
-    private ReadingsFile(ReadingSource source, TableSample sample, Wanted wanted, ProgressPrinter progress)
-            throws UsageException {
-        this.source = source;
-        this.sample = sample;
-        this.columns = ColumnGuess.find(sample, wanted.columns());
-        this.halfWidth = wanted.halfWidth();
-        this.progress = progress;
-        numbers = columns.values().stream()
-                .flatMap(column -> NumberText.of(sample.cells(column)).stream())
-                .findFirst()
-                .orElse(NumberText.PLAIN);
-        times = TimeText.of(sample.rows().stream().map(columns::label).toList());
-    }
-
     /** Looks at the first lines. */
-    static ReadingsFile open(ReadingSource source, Wanted wanted, ProgressPrinter progress) throws UsageException {
-        TableSample sample;
-        try {
-            sample = TableSample.of(source.lines());
-        } catch (IOException e) {
-            throw ReadingSource.unreadable(source.name(), e);
+    ReadingsFile(Table table, Wanted wanted) throws UsageException {
+        if (table.header().size() < 2) {
+            throw new UsageException("expected a table with a header such as round,sensor,value in " + table.name());
         }
-        if (sample.header().size() < 2) {
-            throw new UsageException("expected a table with a header such as round,sensor,value in " + source.name());
-        }
-        ReadingsFile file = new ReadingsFile(source, sample, wanted, progress);
-        if (file.names().areEnds() && wanted.halfWidth().isPresent()) {
+        this.table = table;
+        this.wanted = wanted;
+        columns = ColumnGuess.find(table, wanted.columns());
+        quantities = ColumnGuess.quantities(table, columns);
+        halfWidth = wanted.halfWidth();
+        numbers = table.numbers(columns.values());
+        times = table.times(columns.round());
+        missingNumbers = wanted.missing().stream()
+                .flatMap(code -> NumberText.PLAIN.parse(code).stream())
+                .toList();
+        if (columns.areEnds() && halfWidth.isPresent()) {
             throw new UsageException("expected no --half-width for a file with columns lo and hi");
         }
-        return file;
     }
 
     /** Whether it has values and nobody has said how far from the truth they may be. */
     boolean lacksHalfWidth() {
-        return !names().areEnds() && halfWidth.isEmpty();
+        return !areEnds() && halfWidth.isEmpty();
     }
 
     /** What is added to values on both sides. */
@@ -111,131 +103,97 @@ final class ReadingsFile {
     }
 
     String name() {
-        return source.name();
+        return table.name();
     }
 
     /** How the file is understood, in a line for people. */
     String description() {
-        String separator = switch (sample.separator()) {
-            case '\t' -> ", tabs";
-            case ',' -> "";
-            default -> ", separator " + sample.separator();
-        };
-        return columns.names().description(times.isPresent()) + separator + numbers.description();
+        return columns.description(table, times.isPresent()) + table.description() + numbers.description();
     }
 
     /** How to bring the rounds in order: a command where their labels sort as text, else the column. */
     String sorting() {
-        List<String> round = names().round();
+        int column = columns.round().get(0);
         boolean isText = times.isEmpty()
-                || sample.rows().stream()
-                        .allMatch(row -> TEXT_ORDER.matcher(columns.label(row)).lookingAt());
-        if (!isText || round.size() > 1) {
-            return "by " + ReadingColumns.quoted(round);
-        }
-        String file = PLAIN_NAME.matcher(name()).matches() ? name() : "FILE";
-        String separator = sample.separator() == '\t' ? "$'\\t'" : "'" + sample.separator() + "'";
-        int column = columns.round().get(0) + 1;
-        return String.format(
-                Locale.ROOT,
-                "with (head -n %d %s; tail -n +%d %s | LC_ALL=C sort -s -t %s -k %d,%d) > sorted.csv",
-                sample.headerLine(),
-                file,
-                sample.headerLine() + 1,
-                file,
-                separator,
-                column,
-                column);
+                || table.sample(column).stream()
+                        .allMatch(cell -> TEXT_ORDER.matcher(cell).lookingAt());
+        return table.sortCommand(column)
+                .filter(command -> isText && columns.round().size() == 1)
+                .map(command -> "with " + command)
+                .orElse("by " + roundNames());
     }
 
     Optional<TimeText> times() {
         return times;
     }
 
-    ReadingColumns.Names names() {
-        return columns.names();
+    /** Whether the file has intervals, and not values. */
+    boolean areEnds() {
+        return columns.areEnds();
+    }
+
+    /** The names of the round's columns for a message. */
+    String roundNames() {
+        return table.names(columns.round());
+    }
+
+    boolean isRoundNamedLikeTime() {
+        return columns.round().stream().map(table.header()::get).anyMatch(ColumnGuess::isForTimes);
+    }
+
+    /** A new search for error codes among the file's values. */
+    ErrorCodes errorCodes() {
+        return new ErrorCodes(wanted.valid());
     }
 
     /** Goes through the whole file. */
     void forEach(Sink sink) throws UsageException {
-        try {
-            TableLines lines = source.lines();
-            Pass pass = new Pass(sink, columns);
-            while (lines.next()) {
-                if (lines.number() % LINES_BETWEEN_LOOKS == 0) {
-                    progress.at("read " + source.percentRead() + " % of " + source.name());
-                }
-                if (lines.number() > sample.headerLine()) {
-                    pass.line(lines);
-                }
-            }
-        } catch (IOException e) {
-            throw ReadingSource.unreadable(source.name(), e);
-        }
+        List<Integer> needed = new ArrayList<>(columns.all());
+        needed.addAll(quantities);
+        table.forEach(needed, new Pass(sink));
     }
 
     /** One way through the file. */
-    private final class Pass {
+    private final class Pass implements Table.RowSink {
         private final Sink sink;
-        private ReadingColumns places;
         private final List<Optional<BigDecimal>> measured = new ArrayList<>();
+        private final Map<Integer, String> firstQuantities = new HashMap<>();
         private Label last = new Label("", OptionalLong.empty());
 
-        Pass(Sink sink, ReadingColumns places) {
+        Pass(Sink sink) {
             this.sink = sink;
-            this.places = places;
         }
 
-        void line(TableLines lines) throws UsageException {
-            List<String> fields = lines.fields(sample.separator());
-            if (saysNothing(lines, fields)) {
-                return;
-            }
-            if (!places.count(fields)) {
-                takeHeader(fields);
-                return;
-            }
-            Optional<Label> label = label(places.label(fields));
-            Optional<String> wrong = read(fields);
+        @Override
+        public void header() {
+            sink.header();
+        }
+
+        @Override
+        public void row(TableRow row) throws UsageException {
+            Optional<Label> label = label(row.joined(columns.round()));
+            Optional<String> wrong = read(row);
             if (label.isEmpty() || wrong.isPresent()) {
-                if (takeHeader(fields)) {
-                    return;
-                }
-                sink.malformed(lines.number(), wrong.orElseGet(() -> expectedLabel(fields)));
+                sink.malformed(row.line(), wrong.orElseGet(() -> expectedLabel(row)));
+            } else {
+                checkQuantity(row);
             }
             if (label.isPresent()) {
-                handOn(label.get(), fields);
+                handOn(label.get(), row);
             }
         }
 
-        private boolean saysNothing(TableLines lines, List<String> fields) {
-            if (fields.size() == 1) {
-                return lines.text().isEmpty() || TableSample.isComment(lines.text());
+        /** Readings of two quantities, or in two units, must not meet in one round. */
+        private void checkQuantity(TableRow row) throws UsageException {
+            for (int column : quantities) {
+                String cell = row.cell(column);
+                String first = cell.isEmpty() ? cell : firstQuantities.computeIfAbsent(column, unused -> cell);
+                if (!first.equals(cell)) {
+                    throw new UsageException("expected one quantity in one unit, got "
+                            + Table.quoted(List.of(first, cell)) + " in " + table.names(List.of(column))
+                            + ": choose one, as with " + table.whereOption(column, "=", first));
+                }
             }
-            // a comment may have commas, and the first id of a row may begin like a comment
-            boolean isComment = TableSample.isComment(fields.get(0)) && !(isWhole(fields) && places.isRead(0));
-            return isComment || fields.stream().allMatch(String::isEmpty);
-        }
-
-        /** Spreadsheets end some rows with separators that nothing follows. */
-        private boolean isWhole(List<String> fields) {
-            return fields.size() == places.width()
-                    || (fields.size() > places.width()
-                            && fields.subList(places.width(), fields.size()).stream()
-                                    .allMatch(String::isEmpty));
-        }
-
-        /** Whether the line is a header, which says from now on where what stands. */
-        private boolean takeHeader(List<String> fields) throws UsageException {
-            if (!fields.contains(names().values().get(0))) {
-                return false;
-            }
-            Optional<ReadingColumns> found = ReadingColumns.in(fields, names());
-            if (found.isPresent()) {
-                places = found.get();
-                sink.header();
-            }
-            return found.isPresent();
         }
 
         private Optional<Label> label(String text) {
@@ -249,31 +207,35 @@ final class ReadingsFile {
             return text.isEmpty() ? Optional.empty() : Optional.of(last);
         }
 
-        private String expectedLabel(List<String> fields) {
+        private String expectedLabel(TableRow row) {
             return "expected " + (times.isPresent() ? "a time like the first" : "a round") + ", got "
-                    + SafeText.of(places.label(fields));
+                    + SafeText.of(row.joined(columns.round()));
         }
 
         /** Reads what the line measured. Returns what was expected instead of the first thing that is wrong. */
-        private Optional<String> read(List<String> fields) {
+        private Optional<String> read(TableRow row) {
             measured.clear();
-            if (!isWhole(fields)) {
-                return Optional.of("expected " + places.width() + " fields, got " + fields.size());
+            if (row.defect().isPresent()) {
+                return row.defect();
             }
-            String sensor = places.sensor().map(fields::get).orElse("each");
+            String sensor = columns.sensor().map(row::cell).orElse("each");
             if (sensor.isEmpty() || !SafeText.isHarmless(sensor)) {
                 return Optional.of("expected the id of a sensor, got " + SafeText.of(sensor));
             }
             Optional<String> wrong = Optional.empty();
-            for (int column : places.values()) {
-                String cell = fields.get(column);
+            for (int column : columns.values()) {
+                String cell = row.cell(column);
                 Optional<BigDecimal> number = numbers.parse(cell);
-                measured.add(number);
-                if (number.isEmpty() && !NumberText.isMissing(cell) && wrong.isEmpty()) {
+                measured.add(
+                        number.filter(value -> missingNumbers.stream().noneMatch(code -> code.compareTo(value) == 0)));
+                if (number.isEmpty()
+                        && !NumberText.isMissing(cell)
+                        && !wanted.missing().contains(cell)
+                        && wrong.isEmpty()) {
                     wrong = Optional.of("expected a number" + numbers.description() + ", got " + SafeText.of(cell));
                 }
             }
-            return wrong.or(() -> names().areEnds() ? wrongEnds() : Optional.empty());
+            return wrong.or(() -> areEnds() ? wrongEnds() : Optional.empty());
         }
 
         private Optional<String> wrongEnds() {
@@ -288,17 +250,20 @@ final class ReadingsFile {
         }
 
         /** Hands on every reading of the line; one that is wrong as one that is missing. */
-        private void handOn(Label label, List<String> fields) throws UsageException {
-            if (places.sensor().isPresent()) {
-                String sensor = ReadingColumns.field(fields, places.sensor().get());
+        private void handOn(Label label, TableRow row) throws UsageException {
+            if (columns.sensor().isPresent()) {
+                String sensor = row.cell(columns.sensor().get());
                 if (!sensor.isEmpty() && SafeText.isHarmless(sensor)) {
                     sink.reading(label, sensor, ends());
                 }
                 return;
             }
-            for (int i = 0; i < places.values().size(); i++) {
+            for (int i = 0; i < columns.values().size(); i++) {
                 Optional<BigDecimal> value = i < measured.size() ? measured.get(i) : Optional.empty();
-                sink.reading(label, names().values().get(i), value.map(middle -> around(middle, middle)));
+                sink.reading(
+                        label,
+                        table.header().get(columns.values().get(i)),
+                        value.map(middle -> around(middle, middle)));
             }
         }
 

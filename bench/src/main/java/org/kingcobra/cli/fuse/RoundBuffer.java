@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.kingcobra.fusion.Interval;
 
 /** Collects the readings of one round after the other, in memory that grows with the sensors alone. */
@@ -22,6 +23,7 @@ final class RoundBuffer {
     }
 
     private final int sensors;
+    private final List<Integer> everySensor;
     private final Optional<Repeated> repeated;
     private final long holdNanos;
     private final Map<Integer, Given> given = new HashMap<>();
@@ -32,6 +34,7 @@ final class RoundBuffer {
     /** @param holdNanos how long a reading counts for a sensor that says nothing; 0 for its own round only */
     RoundBuffer(int sensors, Optional<Repeated> repeated, long holdNanos) {
         this.sensors = sensors;
+        everySensor = IntStream.range(0, sensors).boxed().toList();
         this.repeated = repeated;
         this.holdNanos = holdNanos;
     }
@@ -126,7 +129,7 @@ final class RoundBuffer {
             all.add(counting);
         }
         given.clear();
-        return new RoundReadings(label, all, isClear || isNumbered || repeated.isPresent());
+        return new RoundReadings(label, everySensor, all, isClear || isNumbered || repeated.isPresent());
     }
 
     private List<Interval> counting(int sensor, long startNanos) {

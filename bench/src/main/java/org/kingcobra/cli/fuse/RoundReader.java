@@ -7,11 +7,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.FileSurvey.Order;
 import org.kingcobra.cli.fuse.ReadingsFile.Label;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;
+import org.kingcobra.cli.table.TimeText;
 import org.kingcobra.fusion.Interval;
 
 /**
@@ -72,8 +74,10 @@ final class RoundReader {
     /** Passes on every round: in the order of the file if it has one, else of time, else of first appearance. */
     void forEach(Sink sink) throws UsageException {
         if (rules.isByInterval() && file.times().isEmpty()) {
-            throw new UsageException("expected times for --every, got the rounds in "
-                    + ReadingColumns.quoted(file.names().round()));
+            throw new UsageException("expected times for --every, got the rounds in " + file.roundNames());
+        }
+        if (rules.isByInterval()) {
+            times().checkOrder(file.roundNames());
         }
         if (isInOrder()) {
             boolean isNumbered = mayBeNumbered() && survey.repeating() <= tau;
@@ -93,13 +97,44 @@ final class RoundReader {
         grouping.finish();
     }
 
+    /**
+     * The rounds with the sensors that count in each. Without a choice the roster changes only if a fixed one would leave
+     * most rounds without an answer. It may take another pass through the file to learn that.
+     *
+     * @param notes takes a line for people if sensors come and go
+     */
+    Rounds rounds(Optional<SensorRoster.Kind> choice, Consumer<String> notes) throws UsageException {
+        boolean mayChange = !isInOrder() || survey.absentAtAnEnd() > tau;
+        if (!choice.map(kind -> kind == SensorRoster.Kind.CHANGING).orElse(mayChange)) {
+            return this::forEach;
+        }
+        SensorRoster roster = new SensorRoster(sensors.size(), tau);
+        forEach(roster);
+        if (choice.isEmpty()) {
+            long lost = roster.roundsLostIfFixed();
+            String finding = "sensors come and go: in " + lost + " of " + roster.rounds()
+                    + " rounds more than tau are before their first reading or after their last. ";
+            if (2 * lost <= roster.rounds()) {
+                if (10 * lost > roster.rounds()) {
+                    notes.accept(finding + "They count as silent; --roster changing leaves them out of these rounds");
+                }
+                return this::forEach;
+            }
+            notes.accept(finding + "They are left out of these rounds; --roster fixed counts them as silent");
+        }
+        return sink -> {
+            long[] number = {0};
+            forEach(round -> sink.round(round.among(roster.at(number[0]++))));
+        };
+    }
+
     /** Whether intervals may hold an hour that came twice, and the user has not said which reading counts then. */
     private boolean mayGoBack() {
         return rules.isByInterval() && rules.repeated().isEmpty() && !hasZone();
     }
 
     private boolean mayBeNumbered() {
-        return !survey.isJoined() && file.names().round().stream().noneMatch(ColumnGuess::isForTimes);
+        return !survey.isJoined() && !file.isRoundNamedLikeTime();
     }
 
     private boolean isInOrder() {
@@ -203,7 +238,7 @@ final class RoundReader {
                         && (open.isMomentTwice()
                                 || hoursTwice.intersects(Range.closedOpen(start, start + rules.everyNanos())));
                 RoundReadings round = open.close(times().format(start), start, true);
-                sink.round(isTwice ? new RoundReadings(round.label(), round.given(), false) : round);
+                sink.round(isTwice ? new RoundReadings(round.label(), round.sensors(), round.given(), false) : round);
             } else {
                 boolean isNumber = label.nanos().isEmpty()
                         && NUMBERED.matcher(label.text()).matches()

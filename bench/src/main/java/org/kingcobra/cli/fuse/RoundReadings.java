@@ -1,16 +1,33 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Lists;
 import java.util.List;
+import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.SensorReport;
 
 /**
  * What the sensors of a file gave for one round.
  *
- * @param given for each sensor, in order of first appearance: nothing, its reading, or two that contradict each other
+ * @param sensors those that count in this round, by their index in order of first appearance
+ * @param given for each of them: nothing, its reading, or two that contradict each other
  * @param isLabelUnique false where the label stands for more than one round: then nothing can be said of the round
  */
-record RoundReadings(String label, List<List<Interval>> given, boolean isLabelUnique) {
+record RoundReadings(String label, List<Integer> sensors, List<List<Interval>> given, boolean isLabelUnique) {
+    /** The same round among fewer sensors. This one must list all. */
+    RoundReadings among(List<Integer> roster) {
+        return new RoundReadings(label, roster, roster.stream().map(given::get).toList(), isLabelUnique);
+    }
+
+    FusionParameters parameters(int tau) {
+        return new FusionParameters(sensors.size(), tau);
+    }
+
+    /** The ids of its sensors, given those of all. */
+    List<String> ids(List<String> all) {
+        return Lists.transform(sensors, all::get);
+    }
+
     List<SensorReport> reports() {
         return given.stream().map(RoundReadings::report).toList();
     }

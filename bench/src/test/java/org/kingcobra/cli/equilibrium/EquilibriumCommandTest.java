@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.SourceFile;
 import org.kingcobra.mac.economy.price.Equilibrium;
 import org.kingcobra.mac.economy.price.FisherMarket;
 import org.kingcobra.mac.economy.price.PriceAdjustment;
@@ -55,6 +56,12 @@ class EquilibriumCommandTest {
         return numbers(Files.readString(LOGGED));
     }
 
+    private static FisherMarket loggedMarket(int number) throws UsageException {
+        try (SourceFile file = SourceFile.open(LOGGED)) {
+            return MarketFile.read(file, field -> {}).get(number).market();
+        }
+    }
+
     private static CommandRun run(Path folder, String json) throws IOException {
         Path file = Files.writeString(folder.resolve("market.json"), json.replace('\'', '"'));
         return CommandRun.of("equilibrium", "--input", file.toString(), "--exact", "--json");
@@ -75,7 +82,7 @@ class EquilibriumCommandTest {
     @ValueSource(ints = {0, 1, 2})
     void allocationsAndRoundsOfProportionalResponseAreTheKnownOnes(int number) throws IOException, UsageException {
         ToDoubleFunction<String> known = at(logged(), number);
-        FisherMarket market = MarketFile.read(LOGGED, field -> {}).get(number).market();
+        FisherMarket market = loggedMarket(number);
         Equilibrium<Double> truth = market.solve();
         truth.allocation()
                 .forEach(one -> assertEquals(
@@ -100,7 +107,7 @@ class EquilibriumCommandTest {
     void thePublishedRunsMissTheOptimum(int number, double gap, double efficiency, double impliedPrices)
             throws IOException, UsageException {
         ToDoubleFunction<String> known = at(logged(), number);
-        FisherMarket market = MarketFile.read(LOGGED, field -> {}).get(number).market();
+        FisherMarket market = loggedMarket(number);
         double missed = market.solve().objective() - known.applyAsDouble("published_run/objective");
         double money = known.applyAsDouble("sum_money");
         assertEquals(gap, missed, 0.005);

@@ -77,7 +77,10 @@ class FlowCommandTest {
             String[] export = {"export", "--input", EXAMPLE, "--output", output, "--format", format};
             assertHas(CommandRun.of(export), "9 rows");
             assertEquals(2, CommandRun.of(export).status());
-            assertEquals(new CommandRun(0, expected, ""), CommandRun.of("flow", "--json", "--input", output));
+            String readAs =
+                    "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`, times in `time`"
+                            + (format.equals("csv") ? "\n" : ", Parquet\n");
+            assertEquals(new CommandRun(0, expected, readAs), CommandRun.of("flow", "--json", "--input", output));
         }
     }
 
@@ -124,7 +127,7 @@ class FlowCommandTest {
     void unusableInputIsExplained() throws IOException {
         Map.of(
                         file("a.parquet", "no Parquet at all"),
-                        "expected flat Parquet",
+                        "expected intact Parquet",
                         file("b.csv", "x,y\n1,2\n"),
                         "--columns",
                         file("c.csv", ""),

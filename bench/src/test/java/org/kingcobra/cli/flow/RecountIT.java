@@ -36,6 +36,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
@@ -346,8 +348,12 @@ class RecountIT {
     private static List<String> rows(Path table) throws IOException, UsageException {
         List<String> rows = new ArrayList<>();
         for (Path file : contents(table).keySet()) {
-            if (TableFiles.isParquet(file)) {
-                TableFiles.read(file, List.of(), row -> rows.add(String.join(" ", row.cells())));
+            if (file.toString().endsWith(".parquet")) {
+                try (Table part = Table.open(file, new TableOptions())) {
+                    part.forEach(
+                            IntStream.range(0, part.header().size()).boxed().toList(),
+                            row -> rows.add(String.join(" ", row.cells())));
+                }
             }
         }
         return rows.stream().sorted().toList();

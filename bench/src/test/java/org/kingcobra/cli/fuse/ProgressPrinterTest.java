@@ -8,7 +8,6 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,10 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableOptions;
 
 class ProgressPrinterTest {
     private static final ReadingsFile.Wanted NOTHING_SPECIAL = new ReadingsFile.Wanted(
-            new ColumnGuess.Wanted(List.of(), Optional.empty(), List.of(), Map.of()), Optional.empty());
+            new ColumnGuess.Wanted(List.of(), Optional.empty(), List.of()), Optional.empty(), List.of(), List.of());
 
     private final StringWriter err = new StringWriter();
     private final AtomicLong nanos = new AtomicLong();
@@ -57,9 +58,9 @@ class ProgressPrinterTest {
         Path file = Files.writeString(
                 folder.resolve("readings.csv"),
                 "round,sensor,lo,hi\n" + "1,a sensor with a name of fifty characters,0,1\n".repeat(10_000));
-        try (ReadingSource source = ReadingSource.open(file)) {
-            ReadingsFile.open(source, NOTHING_SPECIAL, progress(watched, TimeUnit.SECONDS.toNanos(1)))
-                    .forEach((round, sensor, ends) -> {});
+        try (Table table = Table.open(file, new TableOptions())) {
+            table.reportTo(progress(watched, TimeUnit.SECONDS.toNanos(1)));
+            new ReadingsFile(table, NOTHING_SPECIAL).forEach((round, sensor, ends) -> {});
         }
         return err.toString().replace(folder + "/", "");
     }

@@ -1,4 +1,4 @@
-package org.kingcobra.cli.fuse;
+package org.kingcobra.cli.table;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -17,18 +17,35 @@ import java.util.regex.Pattern;
  * @param decimalMark a point or a comma
  * @param unit what follows every number, mostly nothing
  */
-record NumberText(char decimalMark, String unit) {
-    static final NumberText PLAIN = new NumberText('.', "");
+public record NumberText(char decimalMark, String unit) {
+    public static final NumberText PLAIN = new NumberText('.', "");
 
     /** Of a longer one nobody knows what it means. */
     private static final int CHARACTERS_MAX = 100;
 
     private static final int EXPONENT_MAX = 1_000;
 
-    private static final Set<String> MISSING =
-            Set.of("", "unavailable", "unknown", "nan", "null", "none", "nil", "na", "n/a", "#n/a", "-", "--", "---");
-    private static final Pattern WITH_UNIT =
-            Pattern.compile("([+-]?[0-9.,]*[0-9][.,]?(?:[eE][+-]?[0-9]+)?)(\\s*[\\p{L}%\u2030\u00b0/][^\\s]*)?");
+    private static final Set<String> MISSING = Set.of(
+            "",
+            "unavailable",
+            "unknown",
+            "nan",
+            "null",
+            "none",
+            "nil",
+            "na",
+            "n/a",
+            "#n/a",
+            "-",
+            "--",
+            "---",
+            "\\n",
+            "<na>",
+            "nat",
+            "<null>",
+            "(null)");
+    private static final Pattern WITH_UNIT = Pattern.compile(
+            "([+\u2212-]?[0-9.,]*[0-9][.,]?(?:[eE][+-]?[0-9]+)?)(\\h*(?!x)[\\p{L}%\u2030\u00b0/][^\\s]*)?");
 
     /** 1,234 is 1234 to one half of the world. */
     private static final Pattern PERHAPS_GROUPED = Pattern.compile("[+-]?[0-9]{1,3}[.,][0-9]{3}");
@@ -36,22 +53,21 @@ record NumberText(char decimalMark, String unit) {
     private static final Pattern GROUPED = Pattern.compile("[+-]?[0-9]{1,3}([.,][0-9]{3})+[.,][0-9]+");
 
     /** Whether the cell says that there is no number. */
-    static boolean isMissing(String cell) {
+    public static boolean isMissing(String cell) {
         char first = cell.isEmpty() ? '-' : cell.charAt(0);
         return (first < '0' || first > '9') && MISSING.contains(cell.toLowerCase(Locale.ROOT));
     }
 
     /** How most of the cells write numbers; empty if most of them write none. */
-    static Optional<NumberText> of(List<String> cells) {
+    public static Optional<NumberText> of(List<String> cells) {
         List<String> given = cells.stream().filter(cell -> !isMissing(cell)).toList();
         Multiset<String> units = HashMultiset.create();
-        int commas = 0;
+        DecimalMarks marks = new DecimalMarks();
         for (String cell : given) {
             Matcher number = WITH_UNIT.matcher(cell);
             if (number.matches()) {
                 units.add(Optional.ofNullable(number.group(2)).orElse(""));
-                String digits = number.group(1);
-                commas += Integer.compare(digits.lastIndexOf(','), digits.lastIndexOf('.'));
+                marks.add(number.group(1));
             }
         }
         if (units.isEmpty()) {
@@ -59,17 +75,18 @@ record NumberText(char decimalMark, String unit) {
         }
         String unit =
                 Multisets.copyHighestCountFirst(units).elementSet().iterator().next();
-        NumberText format = new NumberText(commas > 0 ? ',' : '.', unit);
+        NumberText format = new NumberText(marks.likeliest(), unit);
         long fitting =
                 given.stream().filter(cell -> format.parse(cell).isPresent()).count();
         return 2 * fitting > given.size() ? Optional.of(format) : Optional.empty();
     }
 
-    Optional<BigDecimal> parse(String cell) {
+    /** The exact number; empty if the cell holds none, or has another unit. */
+    public Optional<BigDecimal> parse(String cell) {
         if (!cell.endsWith(unit) || cell.length() > CHARACTERS_MAX) {
             return Optional.empty();
         }
-        String text = cell.substring(0, cell.length() - unit.length());
+        String text = cell.substring(0, cell.length() - unit.length()).replace('\u2212', '-');
         try {
             BigDecimal number = new BigDecimal(decimalMark == '.' && text.indexOf(',') < 0 ? text : withPoint(text));
             return Math.abs(number.scale()) <= EXPONENT_MAX ? Optional.of(number) : Optional.empty();
@@ -89,7 +106,7 @@ record NumberText(char decimalMark, String unit) {
     }
 
     /** What is special about it, for people; mostly nothing. */
-    String description() {
+    public String description() {
         return (decimalMark == ',' ? ", decimal comma" : "") + (unit.isEmpty() ? "" : ", unit " + unit.strip());
     }
 }

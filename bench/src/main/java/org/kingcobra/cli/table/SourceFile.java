@@ -1,4 +1,4 @@
-package org.kingcobra.cli.fuse;
+package org.kingcobra.cli.table;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -6,8 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.ByteStreams;
 import com.google.common.io.CharSource;
+import io.airlift.compress.MalformedInputException;
+import io.airlift.compress.zstd.ZstdInputStream;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -20,17 +23,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
+import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 
 /**
- * The bytes of a table, which are read more than once. What can be read only once, as standard input can, is copied to a
+ * The bytes of an input, which are read more than once. What can be read only once, as standard input can, is copied to a
  * temporary file, which is gone when the process ends, however it ends.
  */
-final class ReadingSource implements Closeable {
+public final class SourceFile implements Closeable {
     private static final Path STANDARD_INPUT = Path.of("-");
     private static final int BUFFER_BYTES = 1 << 16;
     private static final byte[] GZIP = {0x1f, (byte) 0x8b};
+    private static final byte[] ZSTD = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
+    private static final byte[] BZIP2 = {'B', 'Z', 'h', '9'};
+    private static final byte[] XZ = {(byte) 0xfd, '7', 'z', 'X', 'Z'};
+    private static final byte[] OLD_WORKBOOK = {(byte) 0xd0, (byte) 0xcf, 0x11, (byte) 0xe0};
+    private static final byte[] PARQUET = {'P', 'A', 'R', '1', 0x15};
     private static final byte[] ZIP = {'P', 'K', 3, 4};
     private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
     private static final byte[] UTF_16LE_MARK = {(byte) 0xff, (byte) 0xfe};
@@ -39,36 +49,39 @@ final class ReadingSource implements Closeable {
     private final String name;
     private final FileChannel content;
     private final long bytes;
+    private final Optional<Path> path;
 
-    private ReadingSource(String name, FileChannel content) throws IOException {
+    private SourceFile(String name, FileChannel content, Optional<Path> path) throws IOException {
+        this.path = path;
         this.name = name;
         this.content = content;
         this.bytes = content.size();
     }
 
     /** Opens a file, or standard input where the path is {@code -}. */
-    static ReadingSource open(Path input) throws UsageException {
+    public static SourceFile open(Path input) throws UsageException {
         String name = input.equals(STANDARD_INPUT) ? "standard input" : input.toString();
         try {
             if (input.equals(STANDARD_INPUT)) {
-                return new ReadingSource(name, copyOf(System.in));
+                return new SourceFile(name, copyOf(System.in), Optional.empty());
             }
             if (Files.isRegularFile(input)) {
-                return new ReadingSource(name, FileChannel.open(input, StandardOpenOption.READ));
+                return new SourceFile(name, FileChannel.open(input, StandardOpenOption.READ), Optional.of(input));
             }
             if (Files.isDirectory(input) || !Files.exists(input)) {
-                throw new IOException(Files.exists(input) ? "it is a directory" : "there is none");
+                throw new IOException(Files.exists(input) ? "it is a directory" : "it does not exist");
             }
             try (InputStream once = Files.newInputStream(input)) {
-                return new ReadingSource(name, copyOf(once));
+                return new SourceFile(name, copyOf(once), Optional.empty());
             }
         } catch (IOException e) {
             throw unreadable(name, e);
         }
     }
 
-    static UsageException unreadable(String name, IOException cause) {
-        return new UsageException("expected a readable file " + name + ": " + cause.getMessage());
+    /** The refusal of a file that cannot be read. */
+    public static UsageException unreadable(String name, Exception cause) {
+        return new UsageException(SafeText.line("expected a readable file " + name + ": " + cause.getMessage()));
     }
 
     private static FileChannel copyOf(InputStream once) throws IOException {
@@ -85,24 +98,66 @@ final class ReadingSource implements Closeable {
     }
 
     /** What messages call it. */
-    String name() {
+    public String name() {
         return name;
     }
 
-    /** How much of it has been read since {@link #lines()}. */
+    /** How much of it has been read since {@link #text()}. */
     int percentRead() throws IOException {
         return bytes == 0 ? 100 : (int) (100 * content.position() / bytes);
     }
 
-    /** Its lines from the first; those that were asked for before end. What was appended since it was opened is left out. */
-    TableLines lines() throws IOException {
-        content.position(0);
-        InputStream stored = buffered(ByteStreams.limit(Channels.newInputStream(content), bytes));
-        InputStream plain = startsWith(stored, GZIP) ? buffered(new GZIPInputStream(stored, BUFFER_BYTES)) : stored;
-        if (startsWith(plain, ZIP)) {
+    /** The file, if it is Parquet by its name or its first bytes. */
+    Optional<Path> parquet() throws IOException {
+        if (!name.endsWith(".parquet") && !startsWith(stored(), PARQUET)) {
+            return Optional.empty();
+        }
+        return Optional.of(path.orElseThrow(() -> new IOException("Parquet cannot come from a pipe; name the file")));
+    }
+
+    /** The first line of text that is not blank, or its first 64 KiB. It is empty for Parquet. */
+    public String firstLine() throws IOException {
+        String start = parquet().isPresent() ? "" : new String(text().readNBytes(BUFFER_BYTES), UTF_8);
+        return start.strip().lines().findFirst().orElse("");
+    }
+
+    /**
+     * The unpacked text from its start, without a byte order mark. UTF-16 becomes UTF-8. Earlier streams end, and the
+     * stream must not be closed. Bytes that were appended since the file was opened are left out.
+     */
+    public InputStream text() throws IOException {
+        InputStream plain = stored();
+        if (startsWith(plain, GZIP)) {
+            plain = buffered(new GZIPInputStream(plain, BUFFER_BYTES));
+        } else if (startsWith(plain, ZSTD)) {
+            plain = buffered(zstd(plain));
+        }
+        if (startsWith(plain, ZIP) || startsWith(plain, OLD_WORKBOOK)) {
             throw new IOException("it is a workbook or an archive; save the sheet as CSV");
         }
-        return new TableLines(utf8(plain));
+        if (startsWith(plain, BZIP2) || startsWith(plain, XZ)) {
+            throw new IOException("it is packed with bzip2 or xz; unpack it first");
+        }
+        return utf8(plain);
+    }
+
+    private InputStream stored() throws IOException {
+        content.position(0);
+        return buffered(ByteStreams.limit(Channels.newInputStream(content), bytes));
+    }
+
+    /** Reports damage as an {@link IOException}, as gzip does. */
+    private static InputStream zstd(InputStream packed) {
+        return new FilterInputStream(new ZstdInputStream(packed)) {
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                try {
+                    return in.read(buffer, offset, length);
+                } catch (MalformedInputException e) {
+                    throw new IOException("its zstd data is damaged", e);
+                }
+            }
+        };
     }
 
     private static InputStream buffered(InputStream stream) {

@@ -1,4 +1,4 @@
-package org.kingcobra.cli.fuse;
+package org.kingcobra.cli.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

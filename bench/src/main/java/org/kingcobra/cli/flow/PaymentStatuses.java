@@ -1,0 +1,93 @@
+package org.kingcobra.cli.flow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.flow.PaymentColumns.Role;
+import org.kingcobra.cli.table.NumberText;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableRow;
+
+/** Tells payments that failed from those that were made. The user decides about any other status, such as pending. */
+final class PaymentStatuses {
+    private static final String MADE =
+            "completed?|succe(ss|ssful|eded)|ok|settled|posted|booked|cleared|reconciled|paid"
+                    + "|confirmed|finali[sz]ed|done|executed|processed|(umsatz )?gebucht|abgeschlossen|true";
+    private static final String FAILED = "fail(ed|ure)?|error(\\(0\\))?|declined|denied|rejected|reverted|cancell?ed"
+            + "|void(ed)?|expired|abgelehnt|storniert|fehlgeschlagen|false";
+    private static final String YES = "1(\\.0)?|true|t|yes";
+    private static final String NO = "0(\\.0)?|false|f|no";
+
+    private record Rule(int column, Pattern made, Pattern failed) {
+        Rule(int column, String made, String failed) {
+            this(column, Pattern.compile("(?i)" + made), Pattern.compile("(?is)" + failed));
+        }
+
+        boolean knows(String cell) {
+            return made.matcher(cell).matches() || failed.matcher(cell).matches();
+        }
+    }
+
+    private final Table table;
+    private final List<Rule> rules = new ArrayList<>();
+
+    PaymentStatuses(Table table, PaymentColumns columns) {
+        this.table = table;
+        if (columns.isGiven(Role.STATUS)) {
+            add(columns.all(Role.STATUS), MADE, FAILED);
+            return;
+        }
+        add(columns.named("((transaction|tx|txn|payment|transfer) )?status"), MADE, FAILED);
+        add(columns.named("(tx ?)?receipt status|(is |tx )?(success|successful)"), YES, NO);
+        add(columns.named("(is )?(failed|reverted|cancell?ed)|is error"), NO, YES);
+        add(columns.named("error|err"), NO, ".+");
+        // these names have other meanings too
+        for (int column : columns.named("state|result|outcome|info")) {
+            if (table.sample(column).stream().anyMatch(new Rule(column, MADE, FAILED)::knows)) {
+                add(List.of(column), MADE, FAILED);
+            }
+        }
+    }
+
+    /** A column that {@code --where} chooses by is the user's decision. */
+    private void add(List<Integer> columns, String made, String failed) {
+        columns.stream()
+                .filter(column -> !table.isFiltered(column))
+                .forEach(column -> rules.add(new Rule(column, made, failed)));
+    }
+
+    List<Integer> columns() {
+        return rules.stream().map(Rule::column).toList();
+    }
+
+    /**
+     * Whether the row's payment failed. Block explorers leave the status of the others empty.
+     *
+     * @throws UsageException for a status that says neither
+     */
+    boolean hasFailed(TableRow row) throws UsageException {
+        Optional<Rule> open = Optional.empty();
+        for (Rule rule : rules) {
+            String cell = row.cell(rule.column());
+            if (!rule.made().matcher(cell).matches()
+                    && !(NumberText.isMissing(cell) && !cell.equalsIgnoreCase("unknown"))) {
+                if (rule.failed().matcher(cell).matches()) {
+                    return true;
+                }
+                open = Optional.of(rule);
+            }
+        }
+        if (open.isPresent()) {
+            int column = open.get().column();
+            String cell = row.cell(column);
+            throw new UsageException(table.name() + ":" + row.line()
+                    + ": expected a status that says whether money moved, got "
+                    + SafeText.of(cell) + ": " + table.whereOption(column, "!=", cell) + " leaves such rows out, and "
+                    + table.whereOption(column, "=", "*") + " counts all rows");
+        }
+        return false;
+    }
+}

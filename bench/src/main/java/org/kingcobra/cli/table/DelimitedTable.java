@@ -1,0 +1,172 @@
+package org.kingcobra.cli.table;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.TableHeader.Origin;
+import org.kingcobra.cli.table.TextRecords.Fields;
+
+/** A table of separated text. Memory does not grow with its rows. */
+final class DelimitedTable implements TableFormat {
+    private static final int SAMPLE_CHARACTERS_MAX = 1 << 18;
+
+    /** Two cells that may be one number, cut at a comma that should have been quoted. */
+    private static final Pattern CUT_NUMBER = Pattern.compile("\\d,\\d");
+
+    private final SourceFile source;
+    private final List<String> start = new ArrayList<>();
+    private final boolean isSampleWhole;
+    private final TextLayout layout;
+    private final List<TableRow> sample = new ArrayList<>();
+
+    DelimitedTable(SourceFile source, TableOptions options) throws IOException, UsageException {
+        this.source = source;
+        TableLines lines = new TableLines(source.text());
+        int characters = 0;
+        while (start.size() < Table.SAMPLE_ROWS && characters < SAMPLE_CHARACTERS_MAX && lines.next()) {
+            start.add(lines.text());
+            characters += lines.text().length();
+        }
+        isSampleWhole = !lines.next();
+        layout = TextLayout.of(start, options);
+        List<String> names = layout.header().names();
+        for (Fields fields : TextLayout.records(start, layout.separator())) {
+            if (fields.line() > layout.linesAbove()
+                    && isWhole(fields, names.size())
+                    && !isHeader(fields, Set.copyOf(names))) {
+                sample.add(new TableRow(fields.line(), fields.cells(), Optional.empty()));
+            }
+        }
+    }
+
+    TextLayout layout() {
+        return layout;
+    }
+
+    /** The comments at the start of the file. */
+    List<String> comments() {
+        return start.stream().takeWhile(TextRecords::isComment).toList();
+    }
+
+    @Override
+    public TableHeader header() {
+        return layout.header();
+    }
+
+    @Override
+    public List<TableRow> sample() {
+        return sample;
+    }
+
+    @Override
+    public boolean isSampleWhole() {
+        return isSampleWhole;
+    }
+
+    @Override
+    public boolean isReadable(int column) {
+        return true;
+    }
+
+    @Override
+    public void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException {
+        TableLines lines = new TableLines(source.text());
+        TextRecords records =
+                new TextRecords(() -> lines.next() ? Optional.of(lines.text()) : Optional.empty(), layout.separator());
+        List<String> names = header().names();
+        Set<String> needed = Set.copyOf(columns.stream().map(names::get).toList());
+        // files that were put together may have their columns in different places
+        int width = names.size();
+        List<Integer> places = List.of();
+        for (Optional<Fields> next = records.next(); next.isPresent(); next = records.next()) {
+            Fields fields = next.get();
+            if (fields.line() <= layout.linesAbove() || saysNothing(fields, width)) {
+                continue;
+            }
+            if (isHeader(fields, needed)) {
+                List<String> others =
+                        TableHeader.of(fields.cells(), Origin.NAMED).names();
+                width = others.size();
+                places = names.stream().map(others::indexOf).toList();
+                visitor.header();
+            } else if (!visitor.row(row(fields, width, places))) {
+                return;
+            }
+        }
+    }
+
+    private boolean saysNothing(Fields fields, int width) {
+        List<String> cells = fields.cells();
+        if (cells.isEmpty() || cells.get(0).isEmpty()) {
+            return cells.size() != 1 && cells.stream().allMatch(String::isEmpty);
+        }
+        // a row may begin like a comment, with an id such as #1001
+        return cells.get(0).startsWith("#") && 2 * fields.width() <= width;
+    }
+
+    private boolean isHeader(Fields fields, Set<String> needed) {
+        if (header().origin() == Origin.NUMBERED) {
+            return false;
+        }
+        for (String cell : fields.cells()) {
+            if (!cell.isEmpty() && needed.contains(cell)) {
+                return TableHeader.of(fields.cells(), Origin.NAMED).names().containsAll(needed);
+            }
+        }
+        return false;
+    }
+
+    private TableRow row(Fields fields, int width, List<Integer> places) {
+        List<String> cells = places.isEmpty()
+                ? fields.cells()
+                : places.stream()
+                        .map(place -> place < 0 || place >= fields.width()
+                                ? ""
+                                : fields.cells().get(place))
+                        .toList();
+        if (isWhole(fields, width)) {
+            return new TableRow(fields.line(), cells, Optional.empty());
+        }
+        String defect = fields.isCsv()
+                ? "expected " + width + " cells, got " + fields.width()
+                : "expected quotes in pairs, in a line of less than 1 MiB";
+        return new TableRow(fields.line(), cells, Optional.of(defect));
+    }
+
+    /** Some programs end rows with separators that nothing follows. */
+    private boolean isWhole(Fields fields, int width) {
+        if (!fields.isCsv() || fields.width() <= width) {
+            return fields.isCsv() && fields.width() == width;
+        }
+        boolean isPadded = IntStream.range(width, fields.width())
+                .allMatch(column -> fields.cells().get(column).isEmpty());
+        boolean isUsual = sample.isEmpty() || sample.get(0).cells().size() == fields.width();
+        return isPadded
+                && (isUsual
+                        || layout.separator() != ','
+                        || !CUT_NUMBER.matcher(String.join(",", fields.cells())).find());
+    }
+
+    @Override
+    public int percentRead() throws IOException {
+        return source.percentRead();
+    }
+
+    @Override
+    public String description() {
+        String separator = switch (layout.separator()) {
+            case '\t' -> ", tabs";
+            case TextRecords.BLANK -> ", blanks";
+            case ',' -> "";
+            default -> ", separator " + layout.separator();
+        };
+        return separator
+                + (header().origin() == Origin.NUMBERED ? ", no header" : "")
+                + (layout.linesAbove() > 1 ? ", rows after line " + layout.linesAbove() : "");
+    }
+}

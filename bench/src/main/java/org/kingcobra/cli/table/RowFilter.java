@@ -1,0 +1,52 @@
+package org.kingcobra.cli.table;
+
+import com.google.common.base.Splitter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+
+/** The conditions of {@code --where}. A row must meet all of them. */
+record RowFilter(List<Condition> conditions) {
+    record Condition(int column, Pattern value, boolean isNegated) {}
+
+    static RowFilter of(List<String> where, TableHeader header) throws UsageException {
+        List<Condition> conditions = new ArrayList<>();
+        for (String text : where) {
+            int equals = text.indexOf('=');
+            if (equals < 0) {
+                throw new UsageException("expected --where NAME=VALUE, got " + SafeText.of(text));
+            }
+            boolean isNegated = text.startsWith("!=", equals - 1);
+            String name = text.substring(0, isNegated ? equals - 1 : equals);
+            int column = header.column(name);
+            if (!isNegated && conditions.stream().anyMatch(other -> other.column() == column && !other.isNegated())) {
+                throw new UsageException("expected --where once for each column, got column " + SafeText.of(name)
+                        + " twice: a row holds one value there");
+            }
+            String pattern = Splitter.on('*')
+                    .splitToStream(text.substring(equals + 1))
+                    .map(Pattern::quote)
+                    .collect(Collectors.joining(".*"));
+            conditions.add(new Condition(column, Pattern.compile(pattern, Pattern.DOTALL), isNegated));
+        }
+        return new RowFilter(conditions);
+    }
+
+    List<Integer> columns() {
+        return conditions.stream().map(Condition::column).toList();
+    }
+
+    /** A row that is too short for a condition meets it. */
+    boolean accepts(TableRow row) {
+        for (Condition condition : conditions) {
+            if (condition.column() < row.cells().size()
+                    && condition.value().matcher(row.cell(condition.column())).matches() == condition.isNegated()) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

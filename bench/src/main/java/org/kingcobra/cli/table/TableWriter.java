@@ -1,0 +1,66 @@
+package org.kingcobra.cli.table;
+
+import blue.strategic.parquet.ParquetWriter;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.MessageTypeParser;
+import org.apache.parquet.schema.Type;
+
+/** Writes a table as Parquet if the file's name ends in {@code .parquet}, and else as CSV. */
+public final class TableWriter implements Closeable {
+    private interface Rows {
+        void write(List<?> row) throws IOException;
+    }
+
+    private final Rows rows;
+    private final Closeable file;
+
+    private TableWriter(Rows rows, Closeable file) {
+        this.rows = rows;
+        this.file = file;
+    }
+
+    /** Creates a table whose columns are given in Parquet's schema language, such as {@code required int64 amount;}. */
+    public static TableWriter create(Path file, String columns) throws IOException {
+        MessageType schema = MessageTypeParser.parseMessageType("message row { " + columns + " }");
+        if (file.toString().endsWith(".parquet")) {
+            ParquetWriter<List<?>> writer = ParquetWriter.writeFile(schema, file.toFile(), (row, values) -> {
+                for (int i = 0; i < row.size(); i++) {
+                    values.write(schema.getFieldName(i), row.get(i));
+                }
+            });
+            return new TableWriter(writer::write, writer);
+        }
+        CSVFormat format = CSVFormat.DEFAULT.builder().setRecordSeparator('\n').get();
+        Writer text = Files.newBufferedWriter(file);
+        format.printRecord(text, schema.getFields().stream().map(Type::getName).toArray());
+        return new TableWriter(
+                row -> format.printRecord(text, Arrays.copyOf(row.toArray(), schema.getFieldCount())), text);
+    }
+
+    /**
+     * Writes cells in the order of the columns. Optional cells at the end may be left out.
+     *
+     * @throws UncheckedIOException if the file cannot be written
+     */
+    public void write(List<?> row) {
+        try {
+            rows.write(row);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

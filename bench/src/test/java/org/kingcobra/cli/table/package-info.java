@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.table;
+
+import org.jspecify.annotations.NullMarked;
