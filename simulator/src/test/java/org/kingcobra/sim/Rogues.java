@@ -47,10 +47,18 @@ public final class Rogues {
 
     /** An operation of a client that is none of the group's, and keeps to no rule. */
     public ByteString envelope(int rogue, long operation, String words) {
-        ByteString payload = ByteString.copyFromUtf8(NumberedOperations.ROGUE + words);
+        return ofClient(
+                rogue,
+                operation,
+                NumberedOperations.SERVICE_TAG,
+                ByteString.copyFromUtf8(NumberedOperations.ROGUE + words));
+    }
+
+    /** Any payload of such a client, for any service. */
+    public ByteString ofClient(int rogue, long operation, int service, ByteString payload) {
         Identity signer = identities.computeIfAbsent(
                 rogue, number -> group.parties().keys().identity("rogue " + number));
-        return signed(signer, operation, NumberedOperations.SERVICE_TAG, payload);
+        return signed(signer, operation, service, payload);
     }
 
     /** Something that a replica asks for as a client does. */

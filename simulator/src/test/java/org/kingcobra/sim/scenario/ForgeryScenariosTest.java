@@ -131,6 +131,7 @@ class ForgeryScenariosTest {
     void junkForTheHostItselfIsRefusedByAllAlike() {
         Stage stage = Stage.of(5, 4);
         List<ByteString> sent = new ArrayList<>();
+        List<ByteString> ofReplicas = new ArrayList<>();
         for (int length = 0; length < 40; length++) {
             byte[] junk = new byte[length];
             Arrays.fill(junk, (byte) (length * 37));
@@ -140,13 +141,20 @@ class ForgeryScenariosTest {
                     stage.rogues().ofReplica(2, number, HOST, payload),
                     stage.rogues().ofReplica(3, number, 9_999, payload))) {
                 stage.at(1_000L * number, () -> stage.rogues().request(envelope));
+                ofReplicas.add(envelope);
+            }
+            for (ByteString envelope : List.of(
+                    stage.rogues().ofClient(2, number, HOST, payload),
+                    stage.rogues().ofClient(3, number, 9_999, payload))) {
+                stage.at(1_000L * number, () -> stage.rogues().request(envelope));
                 sent.add(envelope);
             }
         }
         stage.survives();
+        assertTrue(sent.stream().allMatch(stage.behaviours()::wasOrdered), "all are ordered, as any client may ask");
         assertTrue(
-                sent.stream().allMatch(stage.behaviours()::wasOrdered),
-                "all are ordered, as whoever signed them may ask");
+                ofReplicas.stream().noneMatch(stage.behaviours()::wasOrdered),
+                "a replica's key signs its own commands only");
     }
 
     @Test
