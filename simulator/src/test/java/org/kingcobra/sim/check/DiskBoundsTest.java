@@ -162,10 +162,10 @@ class DiskBoundsTest {
 
     @Test
     void aRecordThatIsWrittenOverAndOverIsFound() {
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 270; i++) {
             disk.append("log-0", RECORD);
         }
         look();
-        expectOnly("its disk keeps 20000 bytes in 1 files, of ");
+        expectOnly("its disk keeps 27000 bytes in 1 files, of ");
     }
 }

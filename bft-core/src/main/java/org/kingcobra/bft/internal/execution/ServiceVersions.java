@@ -30,8 +30,8 @@ final class ServiceVersions {
     /** The host's collections that belong to this class. Both are left out of a state until they are used. */
     static final Set<String> COLLECTIONS = ImmutableSortedSet.of("services", "announcements");
 
-    /** The largest announcement. It bounds the state that a faulty replica can add. */
-    static final int ANNOUNCEMENT_BYTES_MAX = 32 << 10;
+    /** The largest announcement. It bounds the state that a faulty replica can add. Two fit into a replica's envelope. */
+    static final int ANNOUNCEMENT_BYTES_MAX = 20 << 10;
 
     /**
      * One service in force.

@@ -50,6 +50,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.ArchiveException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -156,6 +157,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     @SuppressWarnings("IllegalCatch") // whatever stops a replica stops this one alone, and is said
     public void run() {
         try {
+            checkAnnouncement();
             step(() -> node.start(nowMicros()));
             while (isAlive) {
                 if (!node.isReplaying()) {
@@ -180,6 +182,17 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
             isAlive = false;
             disk.close();
             replayed.complete(Optional.empty());
+        }
+    }
+
+    private void checkAnnouncement() {
+        int bytes = node.host().announcement().size() + Limits.ENVELOPE_OVERHEAD_BYTES;
+        if (bytes > parts.order().batchBytesMax()) {
+            throw new UnfitServicesException(
+                    "the announcement of its services needs an envelope of " + bytes + " bytes, and the group allows "
+                            + parts.order().batchBytesMax()
+                            + ": raise envelopeBytesMax for a new group, or use fewer collections",
+                    /* lacksVersion= */ false);
         }
     }
 

@@ -141,6 +141,15 @@ class UpgradeIT {
         }
     }
 
+    @Test
+    void servicesWhoseAnnouncementFitsNoEnvelopeAreRefusedAtTheStart() {
+        GroupOptions small = GroupOptions.DEFAULT.withSettings(new GroupOptions.EngineSettings(1_000, 10, 1_024));
+        Mount wordy = new Mount(Shop.TAG, "shop" + "s".repeat(1_024), OLD.factory());
+        assertRefused(
+                "raise envelopeBytesMax",
+                () -> Replicas.embedded(4, small, wordy).close());
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"DURABLE", "ASYNC"})
     void codeThatAnswersTheLogDifferentlyDoesNotStartAndNamesTheBatch(Durability mode) {
