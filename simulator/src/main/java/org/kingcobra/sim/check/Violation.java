@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Something that must never be.
  *
- * @param invariant I1 to I21, or I0 for a bug of our own that stopped somebody
+ * @param invariant I1 to I22, or I0 for a bug of our own that stopped somebody
  * @param node where it was seen: a seat, or a client after the seats; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it is about; 0 if about none
  * @param what one sentence
@@ -39,11 +39,12 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             "correct replicas judge a batch alike, and begin a membership together",
             "a correct leader is left only when it was late",
             "what has a deadline ends at it, and money goes where it was promised",
-            "what the test itself says holds after every operation");
+            "what the test itself says holds after every operation",
+            "a service switches only to a version that all voters have announced, or a quorum after the authority's order");
 
     public Violation {
         checkArgument(
-                invariant.matches("I([0-9]|1[0-9]|2[01])"), "expected an invariant from I0 to I21, got %s", invariant);
+                invariant.matches("I([0-9]|1[0-9]|2[0-2])"), "expected an invariant from I0 to I22, got %s", invariant);
     }
 
     /** What should have held. */
