@@ -26,7 +26,7 @@ enum Section {
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
     ASYNC("(embedded|tls)-async-closed-1-0"),
     JOIN("ours-join"),
-    STRANGERS("listed-(calm|flooded)-(1|8)");
+    STRANGERS("listed-(calm|flooded)-(1|8)|listed-(calm|redialed)-handshakes");
 
     private final String rows;
 

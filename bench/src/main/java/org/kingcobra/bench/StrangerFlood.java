@@ -38,23 +38,31 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * An unlisted key with one connection to each replica. It ignores a refusal, and sends envelopes with an invalid signature as
- * fast as the socket takes them. It dials again at once when its connection ends.
+ * An unlisted key with one connection to each replica. It dials again at once when its connection ends.
  */
 final class StrangerFlood implements AutoCloseable {
+    enum Tactic {
+        /** It ignores a refusal, and sends envelopes with an invalid signature as fast as the socket takes them. */
+        REQUESTS,
+        /** It hangs up after the answer to its HELLO. */
+        HANDSHAKES
+    }
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int FRAMES_PER_WRITE = 64;
     private static final int SEND_BUFFER_BYTES = 16 << 10;
     private static final int HEADER_BYTES = 5;
 
     private final List<Address> replicas;
+    private final Tactic tactic;
     private final SSLSocketFactory tls;
     private final byte[] requests;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<Address, Socket> sockets = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    StrangerFlood(GroupConfig config) {
+    StrangerFlood(GroupConfig config, Tactic tactic) {
+        this.tactic = tactic;
         Identity stranger = Identities.generate();
         Digest group = config.genesis().groupId();
         replicas = List.copyOf(config.addresses().values());
@@ -87,7 +95,7 @@ final class StrangerFlood implements AutoCloseable {
                     isFirst = false;
                     answered.countDown();
                 }
-                while (!isClosed) {
+                while (tactic == Tactic.REQUESTS && !isClosed) {
                     out.write(requests);
                 }
             } catch (IOException e) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.kingcobra.bench.EchoSection.EchoService;
+import org.kingcobra.bench.StrangerFlood.Tactic;
 import org.kingcobra.bench.kill.ProcessGroup;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
@@ -39,7 +40,7 @@ final class StrangerSection {
                     .limit(CLIENTS)
                     .toList();
             stage.report("warming up the four processes");
-            var unusedWindow = flooded(config, closedLoop(clients, CLIENTS))
+            var unusedWindow = flooded(config, Tactic.REQUESTS, closedLoop(clients, CLIENTS))
                     .run(WARMUP_WINDOWS * stage.scale().pace().windowNanos());
             List<BenchRow> rows = new ArrayList<>();
             for (int count : List.of(1, CLIENTS)) {
@@ -55,7 +56,7 @@ final class StrangerSection {
                                 "listed-flooded-" + count,
                                 title + "a stranger floods every replica",
                                 "operations",
-                                ProcessSection.withoutCpu(flooded(config, calm)))));
+                                ProcessSection.withoutCpu(flooded(config, Tactic.REQUESTS, calm)))));
             }
             rows.forEach(row -> row.ratios()
                     .forEach(ratio -> stage.note(Figure.of(
@@ -63,8 +64,22 @@ final class StrangerSection {
                                     100 * ratio.times().median(),
                                     "%")
                             .atLeast(KEPT_PERCENT_MIN))));
+            rows.addAll(underHandshakes(stage, config, closedLoop(clients, CLIENTS)));
             return rows;
         }
+    }
+
+    /** These rows have no target: the stranger's half of each handshake takes this machine's processors too. */
+    private static List<BenchRow> underHandshakes(Stage stage, GroupConfig config, Load calm) {
+        String title = "closed loop, " + CLIENTS + " listed, ";
+        return stage.contest(
+                new Entrant(
+                        "listed-calm-handshakes", title + "undisturbed", "operations", ProcessSection.withoutCpu(calm)),
+                new Entrant(
+                        "listed-redialed-handshakes",
+                        title + "a stranger redials every replica",
+                        "operations",
+                        ProcessSection.withoutCpu(flooded(config, Tactic.HANDSHAKES, calm))));
     }
 
     private static Client listed(ProcessGroup group, GroupAuthority authority) {
@@ -81,9 +96,9 @@ final class StrangerSection {
                         .orThrow());
     }
 
-    private static Load flooded(GroupConfig config, Load load) {
+    private static Load flooded(GroupConfig config, Tactic tactic, Load load) {
         return nanos -> {
-            try (StrangerFlood flood = new StrangerFlood(config)) {
+            try (StrangerFlood flood = new StrangerFlood(config, tactic)) {
                 flood.start();
                 return load.run(nanos);
             }
