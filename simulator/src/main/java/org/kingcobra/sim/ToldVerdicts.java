@@ -19,6 +19,11 @@ record ToldVerdicts(Validation rules, Listener listener) implements Validation {
     }
 
     @Override
+    public boolean isWithinSize(ByteString envelope) {
+        return rules.isWithinSize(envelope);
+    }
+
+    @Override
     public int forgedEnvelope(Batch batch) {
         return rules.forgedEnvelope(batch);
     }

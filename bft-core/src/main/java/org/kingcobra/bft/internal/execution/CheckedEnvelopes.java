@@ -82,6 +82,10 @@ public final class CheckedEnvelopes implements EnvelopeReader {
         return Optional.ofNullable(valid.get(digest)).or(() -> check.parse(bytes, digest));
     }
 
+    boolean isWithinSize(ByteString bytes) {
+        return check.isWithinSize(bytes);
+    }
+
     /** As {@link EnvelopeCheck#isForged}. */
     boolean isForged(ByteString bytes, Digest digest) {
         return !valid.containsKey(digest) && check.isForged(bytes);

@@ -111,6 +111,10 @@ public final class EnvelopeCheck implements EnvelopeReader {
         return form(bytes, digest).toOptional().map(Form::envelope);
     }
 
+    boolean isWithinSize(ByteString bytes) {
+        return bytes.size() <= bytesMax;
+    }
+
     private boolean isSigned(Form form) {
         Digest signed = signedDigest(form.signed().getBody());
         return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());
@@ -120,7 +124,7 @@ public final class EnvelopeCheck implements EnvelopeReader {
     private record Form(SignedEnvelope signed, Envelope envelope) {}
 
     private Decoded<Form> form(ByteString bytes, Digest digest) {
-        if (bytes.size() > bytesMax) {
+        if (!isWithinSize(bytes)) {
             return Decoded.invalid("expected at most " + bytesMax + " bytes, got " + bytes.size());
         }
         try {

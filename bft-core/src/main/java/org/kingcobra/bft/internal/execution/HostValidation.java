@@ -100,6 +100,11 @@ public final class HostValidation implements Validation {
     }
 
     @Override
+    public boolean isWithinSize(ByteString envelope) {
+        return envelopes.isWithinSize(envelope);
+    }
+
+    @Override
     public int forgedEnvelope(Batch batch) {
         for (int i = 0; i < batch.envelopes().size(); i++) {
             if (envelopes.isForged(batch.envelopes().get(i), batch.digests().get(i))) {

@@ -60,6 +60,9 @@ public final class Admitting {
 
     /** On FORWARD, if the envelope is valid and there is room: keep it. Its age does not count against the leader. */
     void onForward(int from, ByteString envelope) {
+        if (!state.require(state.validation.isWithinSize(envelope), Refusal.MALFORMED)) {
+            return;
+        }
         Admission.Outcome outcome = take(from, envelope).outcome();
         state.require(outcome != Admission.Outcome.REFUSED, Refusal.ENVELOPE_REFUSED);
         state.require(outcome != Admission.Outcome.BUSY, Refusal.OVER_LIMIT);

@@ -80,9 +80,10 @@ public final class Batch {
         return bytes;
     }
 
-    /** Whether it keeps within what a group has agreed on; one envelope alone always does. */
-    boolean fits(OrderSettings settings) {
+    /** Whether it keeps within the group's limits. One envelope alone is bound by the limit for envelopes only. */
+    boolean fits(OrderSettings settings, Validation validation) {
         return envelopes.size() <= settings.batchEnvelopesMax()
+                && envelopes.stream().allMatch(validation::isWithinSize)
                 && (envelopes.size() <= 1 || bytes <= settings.batchBytesMax());
     }
 

@@ -115,7 +115,7 @@ final class Fetching {
                 .find(message.sequence())
                 .filter(instance -> instance.needs(digest)
                         || missing(instance).map(Certificate::digest).equals(Optional.of(digest)));
-        if (state.require(message.batch().fits(state.settings), Refusal.MALFORMED)
+        if (state.require(message.batch().fits(state.settings, state.validation), Refusal.MALFORMED)
                 && state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
             needing.orElseThrow().hold(message.batch());
         }
@@ -125,7 +125,7 @@ final class Fetching {
     void onDecided(Message.Decided message) {
         Certificate certificate = message.certificate();
         boolean isIntact = certificate.digest().equals(message.batch().digest())
-                && message.batch().fits(state.settings);
+                && message.batch().fits(state.settings, state.validation);
         if (!state.requireOpen(certificate.sequence()) || !state.require(isIntact, Refusal.MALFORMED)) {
             return;
         }

@@ -105,7 +105,7 @@ final class Proposing {
     void onPropose(Message.Propose message) {
         Vote vote = message.vote();
         Batch batch = message.batch();
-        boolean isIntact = vote.digest().equals(batch.digest()) && batch.fits(state.settings);
+        boolean isIntact = vote.digest().equals(batch.digest()) && batch.fits(state.settings, state.validation);
         if (isFromLeader(vote)
                 && state.require(isIntact, Refusal.MALFORMED)
                 && state.require(hasRoom(vote.slot().sequence(), batch), Refusal.OVER_LIMIT)

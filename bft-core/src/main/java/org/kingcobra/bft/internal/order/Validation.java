@@ -21,6 +21,11 @@ public interface Validation {
     /** Whether the batch may be decided at a sequence, by the state after {@code sequence - W}; that was executed. */
     Verdict judge(Batch batch, long sequence);
 
+    /** Whether the bytes are within the group's limit for one envelope. It is asked before anything larger is kept. */
+    default boolean isWithinSize(ByteString envelope) {
+        return true;
+    }
+
     /** The first envelope of the batch that is not signed under the key that it names. */
     int forgedEnvelope(Batch batch);
 

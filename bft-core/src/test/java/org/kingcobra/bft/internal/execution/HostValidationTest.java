@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -15,10 +16,17 @@ import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -219,6 +227,23 @@ class HostValidationTest {
                     limited.admits(envelope, Digest.of(envelope)).client().isPresent());
             assertEquals(excess == 0 ? Verdict.VALID : Verdict.INVALID, limited.judge(batch, 1));
         }
+    }
+
+    /** A replica keeps proposals before it judges them, so their size must be checked first. */
+    @Test
+    void aProposalOfOneEnvelopeAboveTheGroupsLimitIsNotKept() {
+        Batch batch = Batch.of(List.of(envelope(ALICE, 1, 1)));
+        Membership membership = new Membership(GENESIS.groupId(), 0, GENESIS.replicas(), Ed25519.fastest());
+        EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest(), (int) batch.bytes() - 1);
+        OrderingReplica follower = new OrderingReplica(
+                new OrderingReplica.Replica(membership, 1, REPLICAS.get(1)),
+                OrderSettings.DEFAULT,
+                new HostValidation(new CheckedEnvelopes(check), () -> host),
+                Incarnation.first(4));
+        Vote proposal = membership.sign(0, REPLICAS.get(0), SignedKind.PROPOSE, membership.slot(0, 20), batch.digest());
+        follower.step(new Event.Received(0, new Message.Propose(proposal, batch)), 0);
+        assertEquals(Optional.of(Refusal.MALFORMED), follower.refusal());
+        assertEquals(0, follower.openSequences());
     }
 
     @Test

@@ -131,6 +131,7 @@ class InboxTest {
             assertTrue(replica.afterInputs(
                     3, node -> pending.complete(node.holdings().pendingEnvelopes())));
             assertEquals(1, pending.join());
+            assertEquals(1, replica.monitor.count(3, Conduct.INVALID_MESSAGE));
         } finally {
             replica.close();
         }
