@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ import org.kingcobra.bft.state.MalformedStateException;
 /**
  * One replica host in the calling thread, for unit tests of services, the user's own included: real envelopes, real signatures, no
  * group, no threads. Pure: the same calls give the same replies and roots in every run.
+ *
+ * <p>A group turns a service's exception into the reply {@code SERVICE_FAILED}, which a test easily overlooks. So the
+ * harness rethrows it after the batch, unless the test has called {@link #expectingFailures()}.
  */
 public final class ServiceHarness {
     private static final Identity REPLICA = identity("replica 0");
@@ -42,6 +46,7 @@ public final class ServiceHarness {
     private final List<ServiceFailure> failures = new ArrayList<>();
 
     private final List<Mount> mounts;
+    private boolean expectsFailures;
 
     private ServiceHarness(List<Mount> mounts) {
         this.mounts = mounts;
@@ -51,6 +56,12 @@ public final class ServiceHarness {
 
     public static ServiceHarness with(Mount... mounts) {
         return new ServiceHarness(List.of(mounts));
+    }
+
+    /** From now on a service's exception becomes a reply, as in a group. {@link #failures()} lists the exceptions. */
+    public ServiceHarness expectingFailures() {
+        expectsFailures = true;
+        return this;
     }
 
     /** The same identity for the same name, in every run. */
@@ -94,7 +105,6 @@ public final class ServiceHarness {
     public List<Reply> orderTogether(List<ByteString> envelopes) {
         List<byte[]> batch = envelopes.stream().map(ByteString::toByteArray).toList();
         Execution execution = host.apply(DecidedBatch.wrapping(host.sequence() + 1, batch));
-        failures.addAll(execution.failures());
         List<Reply> replies = new ArrayList<>();
         for (Execution.Answer answer : execution.leaves()) {
             Leaf leaf = parse(answer.leaf());
@@ -109,7 +119,24 @@ public final class ServiceHarness {
                 replies.add(new Reply(result.getEffective(), result.getStatus(), result.getResult()));
             }
         }
+        record(execution.failures());
         return replies;
+    }
+
+    /** Answers a query from the current state, without ordering it. */
+    public Reply read(int service, ByteString query) {
+        Reply reply = host.read(service, query);
+        record(host.takeFailures());
+        return reply;
+    }
+
+    private void record(List<ServiceFailure> thrown) {
+        failures.addAll(thrown);
+        if (!thrown.isEmpty() && !expectsFailures) {
+            ServiceFailure first = thrown.get(0);
+            Throwables.throwIfUnchecked(first.thrown());
+            throw new AssertionError(first.service() + " threw during " + first.during(), first.thrown());
+        }
     }
 
     /** Brings agreed time to a later moment by an ordered clock reading. */
@@ -170,6 +197,7 @@ public final class ServiceHarness {
             throw new AssertionError("a snapshot of our own must restore", e);
         }
         copy.host.archive().keepIn(host.archive().store());
+        copy.expectsFailures = expectsFailures;
         copy.operationCounts.putAll(operationCounts);
         check(
                 host.stateRoots().equals(copy.host.stateRoots())

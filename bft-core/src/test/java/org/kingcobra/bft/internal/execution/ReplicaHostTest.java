@@ -98,7 +98,7 @@ class ReplicaHostTest {
 
     @Test
     void aServiceThatFailsWhenTimeAdvancesKeepsNeitherTheClockNorOthersFromGoingOn() {
-        harness.execute(ALICE, Notes.TAG, text("fail at 1000"));
+        harness.expectingFailures().execute(ALICE, Notes.TAG, text("fail at 1000"));
         Reply reading = harness.advanceTo(1_000);
         assertTrue(reading.effective() && reading.is(HostStatus.SERVICE_FAILED));
         assertEquals(1_000, harness.host().agreedTimeMicros());

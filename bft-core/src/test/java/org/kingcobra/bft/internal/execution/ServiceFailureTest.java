@@ -37,7 +37,8 @@ import org.kingcobra.bft.state.WorkMeter;
 class ServiceFailureTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
 
-    private final ServiceHarness harness = ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT);
+    private final ServiceHarness harness =
+            ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT).expectingFailures();
 
     private Reply execute(String text) {
         return harness.execute(ALICE, Shelf.TAG, ByteString.copyFromUtf8(text));
@@ -66,7 +67,7 @@ class ServiceFailureTest {
     @ParameterizedTest
     @ValueSource(strings = {"initializer exception", "initializer assertion", "initializer overflow"})
     void aFailingStaticInitializerHasTheSameReplyAtEveryReplica(String what) {
-        ServiceHarness second = ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT);
+        ServiceHarness second = ServiceHarness.with(Shelf.MOUNT, Critic.MOUNT).expectingFailures();
         ByteString command = ByteString.copyFromUtf8("apply " + what);
 
         Reply reply = harness.execute(ALICE, Shelf.TAG, command);
@@ -147,7 +148,7 @@ class ServiceFailureTest {
 
     @Test
     void whatAStateMachineHasDoneStandsAndItsClientIsToldSo() {
-        ServiceHarness account = ServiceHarness.with(Mount.of(Account::new));
+        ServiceHarness account = ServiceHarness.with(Mount.of(Account::new)).expectingFailures();
 
         Reply reply = account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("withdraw"));
 
@@ -161,7 +162,7 @@ class ServiceFailureTest {
 
     @Test
     void aStateThatCannotBeReadStopsNoReplicaAndIsGivenToNobody() {
-        ServiceHarness account = ServiceHarness.with(Mount.of(Account::new));
+        ServiceHarness account = ServiceHarness.with(Mount.of(Account::new)).expectingFailures();
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
 
         assertThrows(StackOverflowError.class, () -> account.host().snapshot());

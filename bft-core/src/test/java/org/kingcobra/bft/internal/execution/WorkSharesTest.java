@@ -114,6 +114,7 @@ class WorkSharesTest {
     /** Else one envelope of such commands keeps a replica busy for hours. */
     @Test
     void aCommandThatOverflowsTheStackTakesAllThatIsLeftOfItsClientsShare() {
+        harness.expectingFailures();
         RequestedOperation overflow = new RequestedOperation(1, ByteString.copyFromUtf8("overflow"));
         ByteString envelope =
                 new EnvelopeSigner(ServiceHarness.groupId(), ALICE).sign(1, 1, List.of(overflow, overflow));
