@@ -59,6 +59,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The group keeps answering BUSY. Send less, or fuller envelopes."
+      - alert: KingCobraClockOffset
+        expr: abs(kingcobra_clock_offset_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of replica {{ $labels.replica }} is {{ $value }} s from agreed time. Check it, and read the log."
       - alert: KingCobraSlowDisk
         expr: histogram_quantile(0.99, rate(kingcobra_phase_seconds_bucket{phase="sync"}[5m])) > 0.1
         for: 10m

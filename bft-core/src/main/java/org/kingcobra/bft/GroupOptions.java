@@ -122,9 +122,17 @@ public record GroupOptions(
      * @param envelopeBytesMax the largest envelope that is accepted
      * @param formatVersion the newest format that a replica of the engine {@code smart} sends, logs and reads. Replicas may differ in
      *     it. A replica refuses to start on a log of a newer format (docs/formats.md)
+     * @param confirmedEpochMicros a moment that the operator knows to have come, or 0: see {@link #withConfirmedEpochMicros}
      */
     public record EngineSettings(
-            int leaderTimeoutMillis, int batchEnvelopesMax, int envelopeBytesMax, FormatVersion formatVersion) {
+            int leaderTimeoutMillis,
+            int batchEnvelopesMax,
+            int envelopeBytesMax,
+            FormatVersion formatVersion,
+            long confirmedEpochMicros) {
+        /** The largest jump of agreed time that needs no consent. It is shorter than any month. */
+        public static final int CLOCK_JUMP_DAYS_MAX = 21;
+
         public static final EngineSettings DEFAULT = new EngineSettings(1_000, 400, 4 << 20);
 
         public EngineSettings {
@@ -135,19 +143,35 @@ public record GroupOptions(
             checkArgument(batchEnvelopesMax >= 1, "expected batches of at least 1 envelope, got %s", batchEnvelopesMax);
             checkArgument(
                     envelopeBytesMax >= 1_024, "expected envelopes of at least 1,024 bytes, got %s", envelopeBytesMax);
+            checkArgument(
+                    confirmedEpochMicros >= 0,
+                    "expected a confirmed time from 1970 on, got %s us",
+                    confirmedEpochMicros);
         }
 
         /** With the newest format. */
         public EngineSettings(int leaderTimeoutMillis, int batchEnvelopesMax, int envelopeBytesMax) {
-            this(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, FormatVersion.NEWEST);
+            this(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, FormatVersion.NEWEST, 0);
         }
 
         public EngineSettings withFormatVersion(FormatVersion version) {
-            return new EngineSettings(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, version);
+            return new EngineSettings(
+                    leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, version, confirmedEpochMicros);
         }
 
         public EngineSettings withLeaderTimeoutMillis(int millis) {
-            return new EngineSettings(millis, batchEnvelopesMax, envelopeBytesMax, formatVersion);
+            return new EngineSettings(millis, batchEnvelopesMax, envelopeBytesMax, formatVersion, confirmedEpochMicros);
+        }
+
+        /**
+         * Consents to a jump of agreed time, which can never be undone. A replica reports its clock only if the reading is at
+         * most {@link #CLOCK_JUMP_DAYS_MAX} days after agreed time or after this moment (docs/operations.md).
+         *
+         * @param epochMicros today's date, in microseconds since the epoch. Take it from a person, never from the clock
+         */
+        public EngineSettings withConfirmedEpochMicros(long epochMicros) {
+            return new EngineSettings(
+                    leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, formatVersion, epochMicros);
         }
     }
 }

@@ -53,6 +53,8 @@ public interface ReplicaGroup extends AutoCloseable {
      * Lets every running replica report its clock now and waits until the group has agreed on a time. It has agreed on one when it starts.
      *
      * @throws GroupStoppedException if it has stopped
+     * @throws IllegalStateException if the clock is so far ahead that the jump needs {@linkplain
+     *     GroupOptions.EngineSettings#withConfirmedEpochMicros consent}
      * @throws java.util.concurrent.CancellationException if the thread is interrupted
      */
     void tellTime();

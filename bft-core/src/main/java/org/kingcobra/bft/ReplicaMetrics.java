@@ -39,6 +39,8 @@ public interface ReplicaMetrics {
         LAGGING,
         /** It is new or amnesiac, and the group has not seated it yet. */
         NOT_VOTING,
+        /** It votes, but withholds its clock: the reading is so far ahead of agreed time that the jump needs consent. */
+        CLOCK_AHEAD,
         /** It votes, and executes what the group decides. */
         READY;
 
@@ -65,6 +67,8 @@ public interface ReplicaMetrics {
         VOTERS,
         PENDING_ENVELOPES,
         LAG_BATCHES,
+        /** Its last clock reading less agreed time. It is negative if agreed time is ahead, and 0 until both exist. */
+        CLOCK_OFFSET_SECONDS,
         /** f, less the voters that are silent, lagging or proved faulty, in this replica's view. It may be negative. */
         FAULTS_TOLERATED
     }

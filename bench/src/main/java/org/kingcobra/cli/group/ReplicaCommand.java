@@ -4,10 +4,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
@@ -97,6 +99,13 @@ final class ReplicaCommand implements Callable<Integer> {
                     "how long a request may be pending before the leader is suspected (default: ${DEFAULT-VALUE})")
     private int leaderTimeoutMillis = EngineSettings.DEFAULT.leaderTimeoutMillis();
 
+    @Option(
+            names = "--confirm-date",
+            paramLabel = "YYYY-MM-DD",
+            description = "today's date; needed after the group was stopped for more than "
+                    + EngineSettings.CLOCK_JUMP_DAYS_MAX + " days")
+    private LocalDate confirmedDate = LocalDate.EPOCH;
+
     @Override
     public Integer call() throws UsageException, InterruptedException {
         GroupConfig config = group.load();
@@ -125,6 +134,7 @@ final class ReplicaCommand implements Callable<Integer> {
                 id);
         EngineSettings settings = EngineSettings.DEFAULT
                 .withLeaderTimeoutMillis(leaderTimeoutMillis)
+                .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(confirmedDate.toEpochDay()))
                 .withFormatVersion(FormatVersion.of(formatVersion));
         return new ReplicaOptions(
                 data,

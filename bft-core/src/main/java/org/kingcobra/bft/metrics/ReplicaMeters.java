@@ -112,6 +112,7 @@ public final class ReplicaMeters implements MeterBinder {
             case VOTERS -> "Seats that vote";
             case PENDING_ENVELOPES -> "Envelopes that are not ordered yet";
             case LAG_BATCHES -> "Batches by which f+1 replicas are ahead";
+            case CLOCK_OFFSET_SECONDS -> "This replica's clock less agreed time";
             case FAULTS_TOLERATED -> "How many more replicas may fail";
         };
     }

@@ -224,6 +224,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
             for (CompletableFuture<Reply> told : clocks.tellNow()) {
                 Awaited.await(told);
             }
+            clocks.checkNotWithheld();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CancellationException("interrupted while the group was to agree on a time");
@@ -238,7 +239,9 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
                     .toList()
                     .forEach(CompletableFuture::join);
         }
-        clocks.tellNow().forEach(CompletableFuture::join);
+        do {
+            clocks.tellNow().forEach(CompletableFuture::join);
+        } while (clocks.isReplaying());
     }
 
     @Override

@@ -140,7 +140,8 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                     settings.orElse(EngineSettings.DEFAULT).leaderTimeoutMillis(),
                     number.applyAsInt("batchEnvelopesMax"),
                     number.applyAsInt("envelopeBytesMax"),
-                    settings.orElse(EngineSettings.DEFAULT).formatVersion());
+                    settings.orElse(EngineSettings.DEFAULT).formatVersion(),
+                    settings.orElse(EngineSettings.DEFAULT).confirmedEpochMicros());
             checkArgument(text.equals(rulesText(rules, first)), "its digest differs");
             if (settings.isPresent() && !first.equals(settings.get())) {
                 throw new GroupStartException(

@@ -22,6 +22,7 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
@@ -86,7 +87,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             ConnectionLimits limits,
             TlsContexts tls,
             BootWitness boots,
-            UnaryOperator<Links> wrapper) {
+            UnaryOperator<Links> wrapper,
+            EngineSettings engine) {
         this.wrapper = wrapper;
         Transport.Settings settings = new Transport.Settings(
                 "replica " + member.seat(),
@@ -97,7 +99,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         this.endpoint = new ReplicaEndpoint(
                 config, member, setup, workers, this, handler -> new Transport(threads, tls, settings, handler));
         this.replica = endpoint.replica;
-        this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT);
+        this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT.withSettings(engine));
     }
 
     static ReplicaServer join(
@@ -117,7 +119,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                     affordable(id, options.limits()),
                     tls,
                     new BootWitness(data, member),
-                    wrapper);
+                    wrapper,
+                    options.settings());
             server.start(address);
             return server;
         } catch (IOException e) {

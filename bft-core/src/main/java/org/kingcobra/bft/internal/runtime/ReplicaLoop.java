@@ -42,6 +42,7 @@ import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
@@ -77,6 +78,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     private final CheckedEnvelopes envelopes;
     private final HostValidation validation;
     private final ReplicaConfig parts;
+
     private final CountDownLatch handedOver = new CountDownLatch(1);
     /** Completes when the log is replayed, or the thread has ended. It holds the reason if the services do not fit. */
     private final CompletableFuture<Optional<String>> replayed = new CompletableFuture<>();
@@ -111,6 +113,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         Boot start = disk.start(parts);
         long known = start.highestSequence();
         shell.goesOnAfter(known == 0 ? 0 : known + 1);
+        shell.monitor.reached(StateTime.of(start.host()));
         node = new ReplicaNode(parts, this, start);
         validation = new HostValidation(envelopes, () -> node.host());
     }
@@ -159,6 +162,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         try {
             checkAnnouncement();
             step(() -> node.start(nowMicros()));
+
             while (isAlive) {
                 if (!node.isReplaying()) {
                     replayed.complete(Optional.empty());
@@ -377,6 +381,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     @Override
     public void executed(DecidedBatch batch, Execution execution) {
         shell.monitor.executed();
+        shell.monitor.reached(StateTime.of(node.host()));
         shell.executed(execution);
         logSwitches();
         shell.ownOperation =
@@ -400,6 +405,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     @Override
     public void restored(ReplicaHost state) {
         shell.monitor.restored(state.sequence());
+        shell.monitor.reached(StateTime.of(state));
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.ReplicaMetrics;
@@ -14,6 +15,7 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
@@ -42,6 +44,9 @@ final class ReplicaMonitor implements ReplicaMetrics {
     private final Stopwatches accepted = new Stopwatches();
     private volatile Health health = Health.STARTING;
     private volatile long sampledMicros = NEVER;
+    private volatile StateTime time = new StateTime(0, 0);
+    private volatile long readingMicros;
+    private volatile boolean isClockWithheld;
     private int leader = -1;
     private volatile boolean isStopped;
     private long executionMicros = NEVER;
@@ -109,6 +114,20 @@ final class ReplicaMonitor implements ReplicaMetrics {
 
     void stopped() {
         isStopped = true;
+    }
+
+    void reached(StateTime newer) {
+        time = newer;
+    }
+
+    StateTime stateTime() {
+        return time;
+    }
+
+    /** From any thread. */
+    void clockRead(long epochMicros, boolean isWithheld) {
+        readingMicros = epochMicros;
+        isClockWithheld = isWithheld;
     }
 
     /** From any thread. */
@@ -292,13 +311,18 @@ final class ReplicaMonitor implements ReplicaMetrics {
         Health last = isStopped ? Health.STOPPED : health;
         long ageMicros = clockMicros.getAsLong() - sampledMicros;
         if (last == Health.STOPPED || last == Health.STARTING || ageMicros <= RECENT_MICROS) {
-            return last;
+            return last == Health.READY && isClockWithheld ? Health.CLOCK_AHEAD : last;
         }
         return ageMicros > STUCK_MICROS ? Health.STUCK : Health.BUSY;
     }
 
     @Override
     public long level(Level level) {
+        if (level == Level.CLOCK_OFFSET_SECONDS) {
+            long agreedMicros = time.agreedMicros();
+            boolean isKnown = agreedMicros != 0 && readingMicros != 0;
+            return isKnown ? TimeUnit.MICROSECONDS.toSeconds(readingMicros - agreedMicros) : 0;
+        }
         return levels.get(level.ordinal());
     }
 

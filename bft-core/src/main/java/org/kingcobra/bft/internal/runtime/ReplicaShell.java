@@ -28,6 +28,13 @@ abstract class ReplicaShell {
     /** Who it is. */
     record Member(Genesis genesis, int seat, Identity identity) {}
 
+    /** The last batch of a state, and its agreed time; 0 if it has none yet. */
+    record StateTime(long sequence, long agreedMicros) {
+        static StateTime of(ReplicaHost host) {
+            return new StateTime(host.sequence(), host.agreedTimeMicros());
+        }
+    }
+
     final int seat;
     final ReplySender replies;
     private final FailureLog failures;
@@ -67,6 +74,13 @@ abstract class ReplicaShell {
 
     /** Looks at its state between two batches; the view must neither change nor keep it. */
     abstract <R> R look(Function<ReplicaHost, R> view);
+
+    StateTime stateTime() {
+        return look(StateTime::of);
+    }
+
+    /** Its clock was read. A withheld reading is not reported to the group. */
+    void clockRead(long epochMicros, boolean isWithheld) {}
 
     /** Ends its threads. */
     abstract void end();

@@ -199,6 +199,17 @@ final class SmartReplica extends ReplicaShell {
         return run().look(node -> view.apply(node.host()));
     }
 
+    /** It never waits for the replica's thread. */
+    @Override
+    StateTime stateTime() {
+        return monitor.stateTime();
+    }
+
+    @Override
+    void clockRead(long epochMicros, boolean isWithheld) {
+        monitor.clockRead(epochMicros, isWithheld);
+    }
+
     @Override
     List<ReplicaFault> reported() {
         return peers.proofs();
