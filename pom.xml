@@ -47,6 +47,7 @@
         <aircompressor.version>2.0.3</aircompressor.version>
         <micrometer.version>1.18.0</micrometer.version>
         <qpid-jms.version>2.9.0</qpid-jms.version>
+        <protonj2.version>1.5.0</protonj2.version>
         <activemq.version>6.3.3</activemq.version>
         <fabric8.version>7.9.0</fabric8.version>
         <jackson.version>2.22.4</jackson.version>
@@ -240,6 +241,11 @@
                 <groupId>org.apache.qpid</groupId>
                 <artifactId>qpid-jms-client</artifactId>
                 <version>${qpid-jms.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.qpid</groupId>
+                <artifactId>protonj2-client</artifactId>
+                <version>${protonj2.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.apache.activemq</groupId>

@@ -1,5 +1,7 @@
 package org.kingcobra.cli.client;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.Strings;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -8,26 +10,31 @@ import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.jms.JmsDestination;
+import org.apache.qpid.jms.JmsTemporaryQueue;
+import org.apache.qpid.jms.JmsTemporaryTopic;
 import org.apache.qpid.jms.policy.JmsDefaultPrefetchPolicy;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.client.TextClient.ReplyLine;
 import org.kingcobra.cli.client.TextReply.Kind;
 
 /**
- * Takes request lines from a JMS queue. Taking a request and sending its reply are one transaction of the broker.
- * If that fails, the broker delivers the request again, and the group answers with the recorded outcome.
+ * Takes request lines from a JMS queue. It acknowledges a request after the broker has taken the reply, and needs no
+ * transactions. After a failure the broker delivers the request again, and the group answers with the recorded outcome.
  */
 final class BrokerBridge implements AutoCloseable {
     private static final int POLL_MILLIS = 250;
@@ -43,6 +50,8 @@ final class BrokerBridge implements AutoCloseable {
     private final Consumer<String> log;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch closed = new CountDownLatch(1);
+
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
 
     /** Opens a connection to the broker. */
     interface Connector {
@@ -60,8 +69,16 @@ final class BrokerBridge implements AutoCloseable {
         }
     }
 
+    /** Completes when the first consumer is attached. It fails if the broker refuses the login before that. */
+    CompletableFuture<Void> started() {
+        return started;
+    }
+
     /** AMQP 1.0. Each consumer holds at most one message beside the one that it executes. */
     static Connector amqp(String url, @Nullable String user, @Nullable String password) {
+        checkArgument(
+                url.matches("(amqps?|amqpwss?)://.+|failover:.+"),
+                "expected a broker at amqp://HOST:PORT or amqps://HOST:PORT");
         JmsConnectionFactory factory = new JmsConnectionFactory(user, password, url);
         JmsDefaultPrefetchPolicy prefetch = new JmsDefaultPrefetchPolicy();
         prefetch.setAll(1);
@@ -74,11 +91,11 @@ final class BrokerBridge implements AutoCloseable {
         int pauseMillis = 0;
         while (isOpenAfter(pauseMillis)) {
             try (Connection connection = broker.connect()) {
-                Session session = connection.createSession(Session.SESSION_TRANSACTED);
+                Session session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
                 MessageConsumer requests = session.createConsumer(session.createQueue(queue));
                 MessageProducer replies = session.createProducer(session.createQueue(queue + ".replies"));
                 connection.start();
-                if (pauseMillis > 0) {
+                if (!started.complete(null) && pauseMillis > 0) {
                     log.accept("the broker is connected again");
                 }
                 while (isOpenAfter(0)) {
@@ -89,15 +106,18 @@ final class BrokerBridge implements AutoCloseable {
                     pauseMillis = 0;
                 }
             } catch (JMSException | RuntimeException e) {
+                if (e instanceof JMSSecurityException && started.completeExceptionally(e)) {
+                    return;
+                }
                 pauseMillis = Math.min(PAUSE_MILLIS_MAX, Math.max(POLL_MILLIS, 2 * pauseMillis));
-                log.accept("the bridge reconnects in " + pauseMillis + " ms after " + e);
+                log.accept("the bridge tries to connect in " + pauseMillis + " ms after " + e);
             }
         }
     }
 
     private void serve(Session session, Message request, MessageProducer replies) throws JMSException {
         ReplyLine line = answer(request);
-        while (line.kind() == Kind.UNKNOWN) { // Rollbacks would use up the broker's delivery attempts.
+        while (line.kind() == Kind.UNKNOWN) { // Redeliveries would use up the broker's delivery attempts.
             log.accept("the bridge repeats a request after " + line.text());
             if (!isOpenAfter(POLL_MILLIS)) {
                 return;
@@ -110,20 +130,32 @@ final class BrokerBridge implements AutoCloseable {
         if (!sendToSender(session, request.getJMSReplyTo(), reply)) {
             replies.send(reply);
         }
-        session.commit();
+        request.acknowledge();
     }
 
     private boolean sendToSender(Session session, @Nullable Destination sender, Message reply) {
         if (sender == null) {
             return false;
         }
-        try (MessageProducer producer = session.createProducer(sender)) {
+        try (MessageProducer producer = session.createProducer(recognisable(sender))) {
             producer.send(reply);
             return true;
         } catch (JMSException e) { // ActiveMQ reports a deleted temporary queue as an internal error.
             log.accept("a reply goes to " + queue + ".replies after " + e);
             return false;
         }
+    }
+
+    /**
+     * A plain AMQP client gives its dynamic address without the mark of a temporary destination. ActiveMQ Classic then does not
+     * recognise its own address, and keeps the reply in a new ordinary queue.
+     */
+    private static Destination recognisable(Destination replyTo) {
+        String address = replyTo instanceof JmsDestination known ? known.getAddress() : "";
+        if (address.startsWith("temp-queue://")) {
+            return new JmsTemporaryQueue(address);
+        }
+        return address.startsWith("temp-topic://") ? new JmsTemporaryTopic(address) : replyTo;
     }
 
     private ReplyLine answer(Message request) throws JMSException {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -60,7 +62,19 @@ final class ConnectionOptions {
         }
     }
 
+    /** Does the work, or throws {@link NotSentException} if the group does not answer within the timeout. */
     int connected(Set<Verb> allowed, Work work) throws UsageException, IOException {
+        return connected(
+                allowed,
+                absent -> {
+                    throw absent;
+                },
+                work);
+    }
+
+    /** Waits for the group for as long as the listener returns, which hears of each timeout. */
+    int connected(Set<Verb> allowed, Consumer<NotSentException> onTimeout, Work work)
+            throws UsageException, IOException {
         if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
             throw new UsageException("expected a --timeout of 1 to 86400 seconds, got " + timeoutSeconds);
         }
@@ -70,9 +84,23 @@ final class ConnectionOptions {
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
         Closeable lock = signer == null ? () -> {} : lock(config.keyFolder(), signer + ".lock");
         try (lock;
-                Client client = Clients.connect(config, identity, options)) {
+                Client client = connect(config, identity, options, onTimeout)) {
             return work.run(
                     new TextClient(client, new AddressBook(config.clients()), allowed, System::currentTimeMillis));
+        }
+    }
+
+    private static Client connect(
+            GroupConfig config, Identity identity, ClientOptions options, Consumer<NotSentException> onTimeout) {
+        while (true) {
+            try {
+                return Clients.connect(config, identity, options);
+            } catch (NotSentException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                onTimeout.accept(e);
+            }
         }
     }
 

@@ -2,9 +2,6 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.io.Closer;
-import jakarta.jms.Connection;
-import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -14,8 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -88,20 +88,47 @@ final class GatewayCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
         }
-        return connection.connected(allowed, client -> {
-            try (Closer ways = Closer.create()) {
-                log((connection.signer == null ? "a temporary key" : "the key of " + connection.signer)
-                        + " signs for every sender: " + Verb.words(allowed));
-                if (address.isPresent()) {
-                    ways.register(serve(client, address.get())::close);
+        return connection.connected(allowed, this::waitForGroup, client -> {
+            log((connection.signer == null ? "a temporary key" : "the key of " + connection.signer)
+                    + " signs for every sender: " + Verb.words(allowed));
+            try (LineServer server = address.isPresent() ? serve(client, address.get()) : null;
+                    BrokerBridge bridge = connector
+                            .map(to -> new BrokerBridge(client, to, queue, consumers, this::log))
+                            .orElse(null)) {
+                if (server != null) {
+                    Runtime.getRuntime().addShutdownHook(new Thread(() -> closeOnExit(server), "kingcobra-shutdown"));
                 }
-                connector.ifPresent(to -> {
-                    ways.register(new BrokerBridge(client, to, queue, consumers, this::log)::close);
-                    announce("gateway takes requests from the queue " + queue);
-                });
+                if (bridge != null) {
+                    awaitBroker(bridge, client);
+                }
                 throw client.ended().join();
             }
         });
+    }
+
+    private void waitForGroup(NotSentException reason) {
+        log("the gateway waits for the group: " + reason.getMessage());
+    }
+
+    /** A broker that is not up yet is waited for. A wrong login ends the command. */
+    private void awaitBroker(BrokerBridge bridge, TextClient client) throws UsageException {
+        try {
+            CompletableFuture.anyOf(bridge.started(), client.ended()).join();
+        } catch (CompletionException e) {
+            throw new UsageException(SafeText.line("the broker refuses the gateway, so check KINGCOBRA_BROKER_USER,"
+                    + " KINGCOBRA_BROKER_PASSWORD and that user's rights: " + e.getCause()));
+        }
+        if (bridge.started().isDone()) {
+            announce("gateway takes requests from the queue " + queue);
+        }
+    }
+
+    private void closeOnExit(LineServer server) {
+        try {
+            server.close();
+        } catch (IOException e) {
+            log("cannot close the gateway's port: " + e.getMessage());
+        }
     }
 
     private Set<Verb> allowed() {
@@ -124,16 +151,9 @@ final class GatewayCommand implements Callable<Integer> {
         return address;
     }
 
-    /** Connects once, so that a wrong address or login ends the command. */
     private static BrokerBridge.Connector connector(String url) {
-        BrokerBridge.Connector connector = BrokerBridge.amqp(
+        return BrokerBridge.amqp(
                 url, System.getenv("KINGCOBRA_BROKER_USER"), System.getenv("KINGCOBRA_BROKER_PASSWORD"));
-        try (Connection trial = connector.connect()) {
-            trial.start();
-            return connector;
-        } catch (JMSException e) {
-            throw new IllegalArgumentException("cannot connect to the broker: " + e.getMessage(), e);
-        }
     }
 
     private LineServer serve(TextClient client, InetSocketAddress address) throws UsageException {

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.client;
 
-import com.google.common.io.ByteStreams;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.io.BufferedInputStream;
@@ -9,6 +8,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -20,11 +20,20 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.kingcobra.cli.client.TextClient.ReplyLine;
+import org.kingcobra.cli.client.TextReply.Kind;
 
-/** The line protocol over TCP. A connection has one thread and one request at a time, so TCP holds back a fast sender. */
+/**
+ * The line protocol over TCP. A connection has one thread and one request at a time, so TCP holds back a fast sender.
+ * Every whole line that has arrived is executed, even if its sender has left or the server is closing.
+ */
 final class LineServer implements AutoCloseable {
     private static final int ACCEPT_RETRY_MILLIS = 100;
     private static final int DRAIN_MILLIS = 1_000;
+    private static final int POLL_MILLIS = 100;
+
+    /** How long a closing server goes on with the lines that have arrived. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
 
     private final TextClient client;
     private final ServerSocket listener = new ServerSocket();
@@ -35,6 +44,9 @@ final class LineServer implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ScheduledThreadPoolExecutor deadlines =
             new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
+
+    private final Thread acceptor = new Thread(this::acceptAll, "kingcobra-gateway");
+    private volatile boolean isOutOfTime;
 
     /** Starts to serve. A peer has the timeout for sending each whole line, and for taking each reply. */
     LineServer(TextClient client, InetSocketAddress address, int connectionsMax, Duration timeout, Consumer<String> log)
@@ -50,7 +62,7 @@ final class LineServer implements AutoCloseable {
             listener.close();
             throw e;
         }
-        threads.execute(this::acceptAll);
+        acceptor.start();
     }
 
     int port() {
@@ -70,13 +82,15 @@ final class LineServer implements AutoCloseable {
         }
     }
 
-    private synchronized void admit(Socket socket) throws IOException {
-        if (connections.size() < connectionsMax && !listener.isClosed()) {
+    private void admit(Socket socket) throws IOException {
+        if (connections.size() < connectionsMax) {
             connections.add(socket);
             threads.execute(() -> serve(socket));
             return;
         }
         try (socket) {
+            log.accept("refused " + socket.getRemoteSocketAddress() + ": all " + connectionsMax
+                    + " connections are in use");
             write(socket, TextClient.NO_ID + "all " + connectionsMax + " connections are in use: try again later");
         }
     }
@@ -84,81 +98,150 @@ final class LineServer implements AutoCloseable {
     private void serve(Socket socket) {
         try (socket) {
             socket.setTcpNoDelay(true);
-            InputStream in = new BufferedInputStream(socket.getInputStream());
-            converse(socket, in);
-            // Closing with unread input resets the connection, and the peer may lose the last reply.
-            socket.shutdownOutput();
-            Future<?> deadline = closeAfter(socket, DRAIN_MILLIS);
-            ByteStreams.exhaust(in);
-            deadline.cancel(false);
+            socket.setSoTimeout(POLL_MILLIS);
+            new Conversation(socket).run();
         } catch (IOException e) {
-            // The peer left or was too slow. It repeats what has no reply.
+            log.accept("the connection of " + socket.getRemoteSocketAddress() + " failed: " + e.getMessage());
         } finally {
             connections.remove(socket);
         }
     }
 
-    /** Ends at the first line without an id. So a web page cannot put commands in the body of an HTTP request. */
-    private void converse(Socket socket, InputStream in) throws IOException {
-        while (true) {
-            ByteString.Output line = ByteString.newOutput();
-            boolean isCutShort = !readLine(socket, in, line);
-            if (isCutShort) {
-                if (line.size() > 0) { // "mint 100 bob 10" that was cut short is another command
-                    write(
-                            socket,
-                            TextClient.NO_ID + "expected a newline within " + TextClient.LINE_BYTES_MAX + " bytes");
-                }
-                return;
+    /** One connection, from its first line to its end. */
+    private final class Conversation {
+        private final Socket socket;
+        private final InputStream in;
+        private final String sender;
+        private long repliesLost;
+        private String lastReply = "";
+
+        Conversation(Socket socket) throws IOException {
+            this.socket = socket;
+            this.in = new BufferedInputStream(socket.getInputStream());
+            this.sender = String.valueOf(socket.getRemoteSocketAddress());
+        }
+
+        void run() {
+            answerLines();
+            if (repliesLost > 0) {
+                log.accept(
+                        sender + " did not take its last " + repliesLost + " replies. The last one was: " + lastReply);
+            } else {
+                drain();
             }
-            if (!line.toByteString().toStringUtf8().isBlank()) {
-                String reply = client.answer(line.toByteString(), 0).text();
-                write(socket, reply);
-                if (reply.startsWith(TextClient.NO_ID)) {
+        }
+
+        /** Ends at the first line without an id. So a web page cannot put commands in the body of an HTTP request. */
+        private void answerLines() {
+            while (!lastReply.startsWith(TextClient.NO_ID) && !isOutOfTime) {
+                ByteString.Output line = ByteString.newOutput();
+                if (!readLine(line)) {
+                    if (line.size() > 0) { // "mint 100 bob 10" that was cut short is another command
+                        log.accept(sender + " sent a line without its end, which is not executed");
+                        send(ReplyLine.error("a newline within " + TextClient.LINE_BYTES_MAX + " bytes"));
+                    }
                     return;
+                }
+                if (!line.toByteString().toStringUtf8().isBlank()) {
+                    answer(line.toByteString());
                 }
             }
         }
-    }
 
-    private boolean readLine(Socket socket, InputStream in, ByteString.Output line) throws IOException {
-        Future<?> deadline = closeAfter(socket, timeout.toMillis());
-        try {
-            int next = in.read();
-            for (; next >= 0 && next != '\n' && line.size() < TextClient.LINE_BYTES_MAX; next = in.read()) {
+        /** A sender that has left cannot repeat a request without an outcome, so the gateway does. */
+        private void answer(ByteString line) {
+            ReplyLine reply = client.answer(line, 0);
+            while (reply.kind() == Kind.UNKNOWN
+                    && repliesLost > 0
+                    && !isOutOfTime
+                    && !client.ended().isDone()) {
+                log.accept("the gateway repeats a request of " + sender + " after " + reply.text());
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(POLL_MILLIS));
+                reply = client.answer(line, 0);
+            }
+            send(reply);
+        }
+
+        /** The first reply to a sender that has left seems to arrive. So an unknown outcome is always logged. */
+        private void send(ReplyLine reply) {
+            lastReply = reply.text();
+            if (repliesLost > 0 || !write(socket, lastReply)) {
+                repliesLost++;
+            }
+            if (reply.kind() == Kind.UNKNOWN || (repliesLost > 0 && reply.kind() != Kind.OK)) {
+                log.accept("the reply to " + sender + " is " + lastReply);
+            }
+        }
+
+        /** Returns whether a whole line has arrived. */
+        private boolean readLine(ByteString.Output line) {
+            long deadlineNanos = System.nanoTime() + timeout.toNanos();
+            int next = read(deadlineNanos);
+            for (; next >= 0 && next != '\n' && line.size() < TextClient.LINE_BYTES_MAX; next = read(deadlineNanos)) {
                 line.write(next);
             }
             return next == '\n';
-        } finally {
-            deadline.cancel(false);
+        }
+
+        /** The next byte, or -1: the connection has ended, the deadline has passed, or the server closes and nothing is left. */
+        private int read(long deadlineNanos) {
+            while (System.nanoTime() - deadlineNanos < 0) {
+                try {
+                    return in.read();
+                } catch (SocketTimeoutException e) {
+                    if (listener.isClosed()) {
+                        return -1;
+                    }
+                } catch (IOException e) { // A reset comes after all that had arrived.
+                    return -1;
+                }
+            }
+            return -1;
+        }
+
+        /** Closing with unread input resets the connection, and the peer may lose the last reply. */
+        private void drain() {
+            endOutput(socket);
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DRAIN_MILLIS);
+            while (read(deadlineNanos) >= 0) {
+                // The bytes follow a line that was refused.
+            }
         }
     }
 
-    private void write(Socket socket, String line) throws IOException {
-        Future<?> deadline = closeAfter(socket, timeout.toMillis());
+    /** Returns whether the socket took the line within the timeout. Its input stays open in either case. */
+    private boolean write(Socket socket, String line) {
+        Future<?> deadline = deadlines.schedule(() -> endOutput(socket), timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
             socket.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            return true;
+        } catch (IOException e) {
+            return false;
         } finally {
             deadline.cancel(false);
         }
     }
 
-    private Future<?> closeAfter(Socket socket, long millis) {
-        return deadlines.schedule(
-                () -> {
-                    socket.close();
-                    return null;
-                },
-                millis,
-                TimeUnit.MILLISECONDS);
+    private static void endOutput(Socket socket) {
+        try {
+            socket.shutdownOutput();
+        } catch (IOException e) {
+            // The peer has ended it already.
+        }
     }
 
+    /** Takes no further connection, and first executes the lines that have arrived, for 20 seconds at most. */
     @Override
     public synchronized void close() throws IOException {
         listener.close();
+        Uninterruptibles.joinUninterruptibly(acceptor);
+        threads.shutdown();
+        isOutOfTime = !Uninterruptibles.awaitTerminationUninterruptibly(threads, CLOSE_TIMEOUT);
         threads.shutdownNow();
         deadlines.shutdownNow();
         for (Socket socket : connections) {
+            log.accept("the gateway stops before it has executed all lines of " + socket.getRemoteSocketAddress()
+                    + ": send them again under the same ids");
             socket.close();
         }
     }

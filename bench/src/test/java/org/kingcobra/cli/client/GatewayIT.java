@@ -1,12 +1,17 @@
 package org.kingcobra.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.reflect.Reflection;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
+import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -16,6 +21,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -28,9 +34,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.qpid.protonj2.client.Delivery;
+import org.apache.qpid.protonj2.client.Receiver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,8 +56,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.IndeterminateOutcomeException;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.cli.CommandRun;
+import picocli.CommandLine;
 
 /** The gateway on real sockets, with ActiveMQ over AMQP 1.0. */
 @Timeout(300)
@@ -217,7 +237,7 @@ class GatewayIT {
             Client unlucky = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
                 Object result = method.invoke(real, arguments);
                 int execution = method.getName().equals("execute") ? executions.incrementAndGet() : 0;
-                if (execution == 1) { // after the effect, before the broker's commit
+                if (execution == 1) { // after the effect, before the reply
                     dropConnection("bridge-1");
                 } else if (execution == 3) {
                     throw IndeterminateOutcomeException.unanswered(new OperationId(real.id(), 1), 1);
@@ -294,6 +314,153 @@ class GatewayIT {
                     List.of("REPLY:2 INVALID this gateway allows only call", "REPLY:3 OK \"1 y\""),
                     talk(server, "REQUEST:2 mint 1 bob\nREQUEST:3 call y\n"));
         }
+    }
+
+    /** Lines that fill several buffers of the gateway. */
+    private static byte[] mints(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(id -> "REQUEST:" + id + " mint 1 bob" + " ".repeat(1_000) + "\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** A client that calls the hook before each execution, with that execution's number. */
+    private static TextClient hooked(TextGroup group, IntConsumer hook) {
+        Client real = group.client("mint");
+        AtomicInteger executions = new AtomicInteger();
+        Client client = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("execute")) {
+                hook.accept(executions.incrementAndGet());
+            }
+            return method.invoke(real, arguments);
+        });
+        return group.over(client, EnumSet.allOf(Verb.class));
+    }
+
+    @Test
+    void theLinesOfASenderThatHasLeftAreExecutedEvenIfTheGroupMissesOne() throws Exception {
+        try (TextGroup group = new TextGroup()) {
+            CompletableFuture<Void> left = new CompletableFuture<>();
+            TextClient client = hooked(group, execution -> {
+                left.join();
+                if (execution == 10) {
+                    throw new NotSentException("the group is down");
+                }
+            });
+            BlockingQueue<String> log = new LinkedBlockingQueue<>();
+            InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+            try (LineServer server = new LineServer(client, anyPort, 1, Duration.ofMinutes(1), log::add)) {
+                try (Socket socket = connect(server)) {
+                    socket.getOutputStream().write(mints(20));
+                    socket.getOutputStream().write("REQUEST:21 mint 1 bob 1".getBytes(StandardCharsets.UTF_8));
+                }
+                left.complete(null);
+                assertLinesMatch(List.of("the gateway repeats .* REPLY:10 UNKNOWN .*"), List.of(log.take()));
+            }
+            assertEquals("OK 20", group.run("bob", "balance"));
+            assertLinesMatch(
+                    List.of(".* a line without its end.*", ".* ERROR .*", ".* did not take its last \\d+ replies.*"),
+                    List.copyOf(log));
+        }
+    }
+
+    @Test
+    void aClosingGatewayFirstExecutesTheLinesThatHaveArrived() throws Exception {
+        try (TextGroup group = new TextGroup()) {
+            CompletableFuture<Void> begun = new CompletableFuture<>();
+            LineServer server = server(hooked(group, execution -> begun.complete(null)), 1, WAIT_MILLIS);
+            try (Socket socket = connect(server)) {
+                socket.getOutputStream().write(mints(20));
+                begun.join();
+                server.close();
+                assertEquals(
+                        20,
+                        new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                                .lines()
+                                .count());
+            }
+            assertEquals("OK 20", group.run("bob", "balance"));
+        }
+    }
+
+    @Test
+    void aPlainAmqpClientGetsTheReplyAtItsDynamicAddress() throws Exception {
+        try (TextGroup group = new TextGroup();
+                var amqp = org.apache.qpid.protonj2.client.Client.create()) {
+            BrokerBridge bridge = new BrokerBridge(group.as("bob"), broker(), "dynamic", 1, System.err::println);
+            try (bridge) {
+                var connection =
+                        amqp.connect("127.0.0.1", URI.create(brokerUrl()).getPort());
+                Receiver replies = connection.openDynamicReceiver();
+                connection
+                        .openSender("dynamic")
+                        .send(org.apache.qpid.protonj2.client.Message.create("REQUEST:1 balance")
+                                .replyTo(replies.address()));
+                Delivery reply = replies.receive(30, TimeUnit.SECONDS);
+                assertNotNull(reply, "no reply at the dynamic address");
+                assertEquals("REPLY:1 OK 0", reply.message().body());
+            }
+        }
+    }
+
+    @Test
+    void theBridgeWaitsForABrokerThatIsNotUpYetAndHasNoTransactions() throws Exception {
+        BrokerBridge.Connector absent = BrokerBridge.amqp("amqp://127.0.0.1:1", null, null);
+        BrokerBridge.Connector present = broker();
+        AtomicInteger attempts = new AtomicInteger();
+        BrokerBridge.Connector late = () -> {
+            Connection real = (attempts.incrementAndGet() <= 2 ? absent : present).connect();
+            return Reflection.newProxy(Connection.class, (proxy, method, arguments) -> {
+                Object result = method.invoke(real, arguments);
+                assertFalse(result instanceof Session session && session.getTransacted());
+                return result;
+            });
+        };
+        try (TextGroup group = new TextGroup()) {
+            assertEquals(
+                    List.of("REPLY:1 OK 0"), throughQueue(group.as("bob"), late, "late", List.of("REQUEST:1 balance")));
+        }
+    }
+
+    @Test
+    void aRefusedLoginEndsTheStart() throws Exception {
+        BrokerBridge.Connector refusing = () -> {
+            throw new JMSSecurityException("wrong password");
+        };
+        try (TextGroup group = new TextGroup();
+                BrokerBridge bridge = new BrokerBridge(group.as("bob"), refusing, "refused", 1, line -> {})) {
+            assertInstanceOf(
+                    JMSSecurityException.class,
+                    assertThrows(CompletionException.class, bridge.started()::join)
+                            .getCause());
+        }
+    }
+
+    @Test
+    void theGatewayWaitsForAGroupThatIsNotUpYet(@TempDir Path folder) throws Exception {
+        assertEquals(
+                0,
+                CommandRun.of("init", "--dir", folder.toString(), "--port", "1").status());
+        ConnectionOptions options = CommandLine.populateCommand(
+                new ConnectionOptions(),
+                "--config",
+                folder.resolve("group.yaml").toString(),
+                "--timeout",
+                "1");
+        List<NotSentException> timeouts = new ArrayList<>();
+        Consumer<NotSentException> waitOnce = timeout -> {
+            timeouts.add(timeout);
+            if (timeouts.size() == 2) {
+                Thread.currentThread().interrupt();
+            }
+        };
+        try {
+            assertThrows(
+                    NotSentException.class, () -> options.connected(EnumSet.of(Verb.BALANCE), waitOnce, client -> 0));
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+        assertEquals(2, timeouts.size());
     }
 
     @Test
