@@ -53,7 +53,7 @@ class DownReplicasTest {
                 .map(seats)
                 .mapToObj(seat -> "crash," + seat + ",1000000")
                 .collect(Collectors.joining("+"));
-        Scenario scenario = Scenario.parse("v1:" + replicas + SETTINGS + HEAL_MICROS + ":beyond:" + crashes);
+        Scenario scenario = Scenario.parse("v2:" + replicas + SETTINGS + HEAL_MICROS + ":beyond:" + crashes);
         AtomicLong last = new AtomicLong();
         Simulation.run(scenario, Workloads.named("counter"), new Observer() {
             @Override

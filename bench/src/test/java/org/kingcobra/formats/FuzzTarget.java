@@ -148,7 +148,10 @@ public enum FuzzTarget {
                                 bytes,
                                 MessageCodec::decode,
                                 (Message message) -> MessageCodec.encode(message, FormatVersion.NEWEST)),
-                        roundTrip(bytes, old -> MessageCodec.decode(old, FormatVersion.V1), MessageCodec::encode),
+                        roundTrip(
+                                bytes,
+                                old -> MessageCodec.decode(old, FormatVersion.V1),
+                                (Message message) -> MessageCodec.encode(message, FormatVersion.V1)),
                         MessageCodec.decodeStopData(bytes));
             case TRANSFER -> any(roundTrip(bytes, TransferCodec::decode, TransferCodec::encode));
             case LOG_RECORD ->

@@ -100,7 +100,7 @@ class CourtWorkloadTest {
     }
 
     private void hear(int clients, int seed) {
-        String text = "v1:4:" + seed + ":court:4.8.16.1048576.1024.200000.50000.500000:" + clients + ".30.8.10000"
+        String text = "v2:4:" + seed + ":court:4.8.16.1048576.1024.200000.50000.500000:" + clients + ".30.8.10000"
                 + ":1000000:within.clock20000:none";
         SimReport report = Simulation.run(Scenario.parse(text), new Noted(new CourtWorkload(), reasons));
         assertEquals(List.of(), report.violations(), text);

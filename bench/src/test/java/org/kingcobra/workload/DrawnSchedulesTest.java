@@ -197,7 +197,7 @@ class DrawnSchedulesTest {
 
     @Test
     void noMoreSeatsThanFAreFaultyUnlessTheScenarioSaysSo() {
-        String within = "v1:4:77:counter:4.8.16.1048576.1024.200000.50000.500000:2.10.5.20000:2000000:within:"
+        String within = "v2:4:77:counter:4.8.16.1048576.1024.200000.50000.500000:2.10.5.20000:2000000:within:"
                 + "byz,0,0-ever,SILENT+byz,1,0-ever,SILENT+crash,2,1500+restart,2,9000,LOST_DIRECTORY";
         SimReport kept = Simulation.run(Scenario.parse(within));
         assertEquals(1, kept.faults().get(FaultKind.BYZANTINE));
@@ -246,7 +246,7 @@ class DrawnSchedulesTest {
         for (int seat = 0; seat < colluders; seat++) {
             faults.add(new Fault.Byzantine(seat, TimeSpan.ever(), Behaviour.COLLUSION));
         }
-        String calm = "v1:" + replicas + ":0:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.5.20000:2000000:";
+        String calm = "v2:" + replicas + ":0:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.5.20000:2000000:";
         return Scenario.parse(calm + (colluders > new GroupSize(replicas).f() ? "beyond" : "within") + ":none")
                 .with(new FaultPlan(faults));
     }
@@ -254,7 +254,7 @@ class DrawnSchedulesTest {
     @Test
     void whatIsPlannedForLaterThanTheEndOfFaultsDoesNotHappen() {
         SimReport report = Simulation.run(Scenario.parse(
-                "v1:4:7:counter:4.8.16.1048576.1024.200000.50000.500000:2.50.5.100000:100000:within:crash,2,150000"));
+                "v2:4:7:counter:4.8.16.1048576.1024.200000.50000.500000:2.50.5.100000:100000:within:crash,2,150000"));
         assertEquals(0, report.faults().size());
         assertTrue(report.virtualMicros() > 150_000);
     }
@@ -265,7 +265,7 @@ class DrawnSchedulesTest {
         assertEquals(
                 List.of(),
                 Simulation.run(Scenario.parse(
-                                "v1:4:-9059172827634875292:register:2.2.2.3000.16.500000.250000.2500000+5000.16384.0:4.25.4.5909"
+                                "v2:4:-9059172827634875292:register:2.2.2.3000.16.500000.250000.2500000+5000.16384.0:4.25.4.5909"
                                         + "09:6500000:within:links,0-ever,100,300,10000,100000,0+twins,0,0-ever+oneway,1691792-1707412,0.1"
                                         + ",0.2+clog,1692033-4437631,0,1+clog,1692033-4438598,0,2+clog,1692033-4437325,0,3+oneway,2844585-"
                                         + "2850361,0,0.1.2.3+oneway,1692657-1718714,0.2,2+clog,4683578-4749155,0,1+clog,4683578-4764687,0,"
@@ -279,7 +279,7 @@ class DrawnSchedulesTest {
     @Test
     void theLogIsKeptUntilTheLastSliceOfASnapshotIsSynced() {
         Scenario scenario = Scenario.parse(
-                "v1:4:2581990973015536787:market:4.4.8.400.16.250000.125000.1250000+5000.16384.1:1.100.4.73"
+                "v2:4:2581990973015536787:market:4.4.8.400.16.250000.125000.1250000+5000.16384.1:1.100.4.73"
                         + "170:3000000:within.clock300000:links,0-ever,100,300,10000,0,0+byz,0,0-ever,RECANTING+crash"
                         + ",3,2308325+restart,3,2482684,SYNCED_PREFIX+part,2309349-2309780,0.1/2.3+crash,0,2309149,AC"
                         + "CEPTS+restart,0,2905564,KILLED+crash,1,2904161,ACCEPTS+restart,1,3303409,SYNCED_PREFIX+cra"

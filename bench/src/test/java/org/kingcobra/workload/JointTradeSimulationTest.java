@@ -82,7 +82,7 @@ class JointTradeSimulationTest {
         String faults = "crash,1,150000+restart,1,200000,TORN";
         trade(sim)
                 .faults(Scenario.parse(
-                                "v1:4:1:trading:4.8.16.1048576.1024.200000.50000.500000:3.40.3.10000:2000000:within:"
+                                "v2:4:1:trading:4.8.16.1048576.1024.200000.50000.500000:3.40.3.10000:2000000:within:"
                                         + faults)
                         .plan())
                 .mustReach(Mark.RESTARTED_FROM_DISK);

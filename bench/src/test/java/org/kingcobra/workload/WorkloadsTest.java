@@ -25,7 +25,11 @@ import org.kingcobra.sim.workload.Workloads;
 
 /** Every workload, in groups with at most one fault. */
 class WorkloadsTest {
-    private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(200_000, 50_000, 500_000);
     private static final long HEAL_MICROS = 300_000;
 
     static List<String> names() {
@@ -67,7 +71,7 @@ class WorkloadsTest {
     @EnumSource(value = DiskOutcome.class, mode = EnumSource.Mode.EXCLUDE, names = "FULL")
     void aLedgerGetsItsArchiveBackWhateverItsDiskKept(DiskOutcome found) {
         Scenario scenario = Scenario.parse(
-                "v1:4:1:money:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"
+                "v2:4:1:money:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"
                         + found);
 
         assertEquals(List.of(), Simulation.run(scenario).violations());

@@ -33,7 +33,7 @@ public record Scenario(
         boolean beyondBudget,
         FaultPlan plan,
         Deployment deployment) {
-    public static final String VERSION = "v1";
+    public static final String VERSION = "v2";
     private static final Splitter PARTS = Splitter.on(':');
     private static final Splitter NUMBERS = Splitter.on('.');
     private static final String WITHIN = "within";
@@ -137,7 +137,7 @@ public record Scenario(
         if (deployment.signsForReal()) {
             words.add(ED25519);
         }
-        if (deployment.formats() != Formats.FORMAT1) {
+        if (deployment.formats() != Deployment.PLAIN.formats()) {
             words.add(deployment.formats().name());
         }
         return Joiner.on('.').join(words);
@@ -155,11 +155,13 @@ public record Scenario(
                                 settings.statusMicros(),
                                 settings.idleStatusMicros())
                 + text(settings.shortcuts())
-                + (settings.hasFastFailover() ? PING + settings.pingTimeoutMicros() : "");
+                + (settings.pingTimeoutMicros() == OrderSettings.usualPingTimeoutMicros(settings.leaderTimeoutMicros())
+                        ? ""
+                        : PING + settings.pingTimeoutMicros());
     }
 
     private static String text(Shortcuts shortcuts) {
-        return shortcuts.equals(Shortcuts.NONE)
+        return shortcuts.equals(Shortcuts.USUAL)
                 ? ""
                 : "+"
                         + Joiner.on('.')
@@ -236,7 +238,7 @@ public record Scenario(
             }
         }
         throw new IllegalArgumentException(
-                "expected DURABLE, ASYNC, MEMORY, ED25519, FORMAT2, UPGRADE or clock and a number, got '" + word + "'");
+                "expected DURABLE, ASYNC, MEMORY, ED25519, FORMAT1, UPGRADE or clock and a number, got '" + word + "'");
     }
 
     private static OrderSettings settings(String text) {
@@ -247,17 +249,15 @@ public record Scenario(
         }
         List<String> halves = Splitter.on('+').limit(2).splitToList(text);
         List<String> fields = fields(halves.get(0), SETTING_COUNT, "settings");
-        return new OrderSettings(
-                number(fields.get(0), "a window"),
-                number(fields.get(1), "a checkpoint interval"),
-                number(fields.get(2), "envelopes per batch"),
-                number(fields.get(3), "bytes per batch"),
-                number(fields.get(4), "pending envelopes"),
-                longNumber(fields.get(5), "a leader timeout"),
-                longNumber(fields.get(6), "a status period"),
-                longNumber(fields.get(7), "an idle status period"),
-                halves.size() == 1 ? Shortcuts.NONE : shortcuts(halves.get(1)),
-                0);
+        return OrderSettings.DEFAULT
+                .withWindow(number(fields.get(0), "a window"), number(fields.get(1), "a checkpoint interval"))
+                .withBatchesUpTo(number(fields.get(2), "envelopes per batch"), number(fields.get(3), "bytes per batch"))
+                .withPendingEnvelopesMax(number(fields.get(4), "pending envelopes"))
+                .withTimersMicros(
+                        longNumber(fields.get(5), "a leader timeout"),
+                        longNumber(fields.get(6), "a status period"),
+                        longNumber(fields.get(7), "an idle status period"))
+                .with(halves.size() == 1 ? Shortcuts.USUAL : shortcuts(halves.get(1)));
     }
 
     private static ClientLoad load(String text) {
@@ -310,7 +310,7 @@ public record Scenario(
     public record Deployment(
             Durability durability, long clockMicros, boolean signsForReal, Formats formats, int spareSeats) {
         /** As it takes the least to imagine: nothing is forgotten and nobody tells a clock. */
-        public static final Deployment PLAIN = new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT1, 0);
+        public static final Deployment PLAIN = new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0);
 
         private static final long CLOCK_LEAST_MICROS = 1_000;
 

@@ -44,7 +44,7 @@ final class ShellHints {
     }
 
     private boolean isWatched(int seat, int peer) {
-        return group.settings().hasFastFailover() && seat != peer && group.isReplica(seat) && group.isReplica(peer);
+        return seat != peer && group.isReplica(seat) && group.isReplica(peer);
     }
 
     /** Runs the stop once the replica has handed over, or after a leader timeout. */

@@ -20,10 +20,10 @@ import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/failover.md). */
 class FailoverTest {
-    private static final OrderSettings CLASSIC = new OrderSettings(
-                    8, 16, 64, 1 << 20, 1 << 16, 1_000_000, 100_000, 1_000_000)
-            .with(OrderSettings.Shortcuts.USUAL);
-    private static final OrderSettings FAST = CLASSIC.withFastFailover();
+    private static final OrderSettings FAST = OrderSettings.DEFAULT
+            .withWindow(8, 16)
+            .withBatchesUpTo(64, 1 << 20)
+            .withTimersMicros(1_000_000, 100_000, 1_000_000);
     private static final long FAULT_MICROS = 20_000;
 
     private static final class Run implements Observer {
@@ -109,7 +109,8 @@ class FailoverTest {
 
     @Test
     void aSilentLeaderIsLeftLongBeforeTheLeaderTimeout() {
-        assertTrue(pauseMillis("silent, classic", 4, CLASSIC, run -> run.group.crash(0)) > 990);
+        OrderSettings slowPings = FAST.withPingTimeoutMicros(FAST.leaderTimeoutMicros());
+        assertTrue(pauseMillis("silent, ping timeout 1 s", 4, slowPings, run -> run.group.crash(0)) > 990);
         assertTrue(pauseMillis("silent", 4, FAST, run -> run.group.crash(0)) < 130);
     }
 
@@ -196,7 +197,10 @@ class FailoverTest {
         Run run = new Run(
                 1,
                 4,
-                new OrderSettings(8, 256, 64, 1 << 20, 1 << 16, 1_000_000, 100_000, 1_000_000).withFastFailover(),
+                OrderSettings.DEFAULT
+                        .withWindow(8, 256)
+                        .withBatchesUpTo(64, 1 << 20)
+                        .withTimersMicros(1_000_000, 100_000, 1_000_000),
                 60);
         run.group.network().setPolicy(new LinkPolicy(delayMicros, 1_000, 0, 0, 0));
         run.finish();

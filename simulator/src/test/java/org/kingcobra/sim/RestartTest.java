@@ -72,7 +72,11 @@ class RestartTest {
         Scenario scenario(long seed) {
             int window = random.pick(List.of(1, 2, 4));
             int interval = window + random.below(4);
-            OrderSettings settings = new OrderSettings(window, interval, 8, 1 << 20, 256, 250_000, 100_000, 1_000_000);
+            OrderSettings settings = OrderSettings.DEFAULT
+                    .withWindow(window, interval)
+                    .withBatchesUpTo(8, 1 << 20)
+                    .withPendingEnvelopesMax(256)
+                    .withTimersMicros(250_000, 100_000, 1_000_000);
             return new Scenario(
                     REPLICAS,
                     seed,
@@ -119,7 +123,7 @@ class RestartTest {
     /** Its seat rests on a decision that no disk holds yet: had it counted already, two lost disks would be none too many. */
     @Test
     void whoWasSeatedInTheMomentBeforeTheLightsWentOutStillCountsAsAmnesiac() {
-        String replay = "v1:4:51:counter:1.1.8.1048576.256.250000.100000.1000000:4.25.4.50000:3000000:within:"
+        String replay = "v2:4:51:counter:1.1.8.1048576.256.250000.100000.1000000:4.25.4.50000:3000000:within:"
                 + "links,0-ever,100,1000,10000,10000,0+crash,2,820531,PROPOSES+restart,2,823094,SYNCED_PREFIX"
                 + "+crash,2,2433505+restart,2,2434105,SYNCED_PREFIX+crash,2,2226555+restart,2,2226636,LOST_DIRECTORY"
                 + "+crash,0,2179567,WRITES+restart,0,2182615,SYNCED_PREFIX+crash,0,1675802"

@@ -13,14 +13,14 @@ import org.kingcobra.sim.fault.Occasion;
 
 class RollingUpgradeTest {
     private static final String PLAIN =
-            "v1:4:7:counter:2.4.8.1048576.256.250000.100000.1000000:4.25.4.200000:3000000:within:";
+            "v2:4:7:counter:2.4.8.1048576.256.250000.100000.1000000:4.25.4.200000:3000000:within:";
 
     @Test
-    void aReplayStringThatNamesNoFormatMeansVersionOne() {
+    void aReplayStringThatNamesNoFormatMeansTheNewest() {
         String replay = PLAIN + new FaultPlan(List.of());
 
         assertEquals(
-                Scenario.Formats.FORMAT1, Scenario.parse(replay).deployment().formats());
+                Scenario.Formats.FORMAT2, Scenario.parse(replay).deployment().formats());
         assertEquals(replay, Scenario.parse(replay).toString());
     }
 

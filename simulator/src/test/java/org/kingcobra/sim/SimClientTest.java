@@ -26,7 +26,11 @@ import org.kingcobra.sim.workload.Workloads;
 
 /** Clients in simulation, honest and not, and replicas that deceive them. */
 class SimClientTest {
-    private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(200_000, 50_000, 500_000);
     private static final long HOUR_MICROS = 3_600_000_000L;
     private static final long MINUTE_MICROS = 60_000_000L;
     private static final int CLIENTS = 3;

@@ -29,7 +29,11 @@ class SimGroupTest {
     /** Two snapshots and the records behind them take less, all that is ever written takes more. */
     private static final long DISK_BYTES = 60_000;
 
-    private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(200_000, 50_000, 500_000);
     private static final long HOUR_MICROS = 3_600_000_000L;
     private static final LinkPolicy ROUGH = new LinkPolicy(100, 2_000, 50_000, 20_000, 1_000);
 

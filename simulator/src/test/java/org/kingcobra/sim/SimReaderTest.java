@@ -15,7 +15,11 @@ import org.kingcobra.sim.workload.Workloads;
 
 /** Fast reads in a group, as clients ask and replicas answer. */
 class SimReaderTest {
-    private static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(200_000, 50_000, 500_000);
     private static final long HOUR_MICROS = 3_600_000_000L;
     private static final long MINUTE_MICROS = 60_000_000L;
     private static final int AMNESIAC = 2;

@@ -25,7 +25,11 @@ import org.kingcobra.sim.kernel.SimNetwork.Reachability;
 
 /** A group on which an attack is played, and what must hold after any: the same whatever the attack. */
 public final class Stage {
-    public static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 1_024, 200_000, 50_000, 500_000);
+    public static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(200_000, 50_000, 500_000);
     public static final LinkPolicy ROUGH = new LinkPolicy(100, 2_000, 50_000, 20_000, 1_000);
     public static final long FOREVER_MICROS = 900_000_000L;
     public static final long SETTLING_MICROS = 10_000_000L;
@@ -73,6 +77,12 @@ public final class Stage {
 
     public static Stage of(long seed, int replicas) {
         return new Stage(seed, Size.of(replicas));
+    }
+
+    /** Links keep the order of messages, as TCP does. */
+    public Stage inOrder() {
+        group.network().setPolicy(new LinkPolicy(400, 0, 0, 0, 0));
+        return this;
     }
 
     public Stage rough() {

@@ -53,7 +53,7 @@ class PlantedScenariosTest {
                 .orElseThrow();
         World world = PatchedClasses.with(bug);
         List<String> violations = new ArrayList<>();
-        Scenario scenario = Scenario.parse("v1:4:1:" + replay);
+        Scenario scenario = Scenario.parse("v2:4:1:" + replay);
         for (int seed = 0; seed < SEEDS && violations.isEmpty(); seed++) {
             violations.addAll(world.violations(scenario.withSeed(seed).toString()));
         }

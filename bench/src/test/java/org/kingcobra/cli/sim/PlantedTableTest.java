@@ -20,7 +20,7 @@ class PlantedTableTest {
     private static final Pattern ROW = Pattern.compile("\\| ([a-z0-9-]+) \\|.*");
 
     private static Outcome found(PlantedBug bug, int faults) {
-        return new Outcome(bug, true, 3, 0.5, faults, "I1 at 5 us: a | b", "v1:...");
+        return new Outcome(bug, true, 3, 0.5, faults, "I1 at 5 us: a | b", "v2:...");
     }
 
     /** Half way between two the lower counts. */

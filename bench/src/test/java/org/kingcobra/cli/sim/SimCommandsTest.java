@@ -111,7 +111,7 @@ class SimCommandsTest {
                 "sim replay v0:4 | \"v0:4\" is no replay string: expected a replay string of version v1, got 'v0'",
                 "sim explain v1 --html page.html | is no replay string",
                 "sim replay v1\u001b[31m:4 | got 'v1\\u{1b}[31m'",
-                "sim replay v1:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:none | belongs to a test, as its workload is none of [append-log, counter, court, market, money, register, sensors]: replay it there, with @SimTest(replay = \"...\")",
+                "sim replay v2:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:none | belongs to a test, as its workload is none of [append-log, counter, court, market, money, register, sensors]: replay it there, with @SimTest(replay = \"...\")",
                 "sim explain REPLAY --html no/such/page.html | \"no/such/page.html\", whose folder does not exist",
                 "sim explain REPLAY --html . | \".\", which is a folder",
                 "sim planted --docs no/such/table.md | \"no/such/table.md\", whose folder does not exist",
@@ -130,7 +130,7 @@ class SimCommandsTest {
 
     @Test
     void aViolationIsToldByWhatShouldHaveHeldAndUnderHowManyFaultyReplicas() {
-        Scenario drawn = Scenario.parse("v1:4:3:append-log:2.8.16.1048576.256.200000.50000.500000:4.25.10.20000:300000:"
+        Scenario drawn = Scenario.parse("v2:4:3:append-log:2.8.16.1048576.256.200000.50000.500000:4.25.10.20000:300000:"
                 + "beyond:byz,0,0-ever,SILENT+byz,1,0-ever,SILENT");
         CommandRun run = CommandRun.of("sim", "replay", drawn.toString());
         assertEquals(ExitCode.FOUND_WRONG, run.status(), run::err);

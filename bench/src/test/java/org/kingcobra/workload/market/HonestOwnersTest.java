@@ -22,8 +22,11 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
  */
 class HonestOwnersTest {
 
-    private static final OrderSettings SETTINGS =
-            new OrderSettings(4, 128, 64, 1 << 20, 1_024, 1_000_000, 250_000, 1_000_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 128)
+            .withBatchesUpTo(64, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(1_000_000, 250_000, 1_000_000);
     private static final int CLIENTS = 8;
     private static final int TOGETHER = 24;
     private static final long THINK_MICROS = 2_000;

@@ -26,12 +26,11 @@ import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Check.Restored;
 
 /**
- * I19: a correct leader is left only when it was late (docs/PROTOCOL.md, section 8). A replica that asks for another leader of its own
+ * I19: a correct leader is left only when it was late (docs/PROTOCOL.md, section 8). A replica that sends SUSPECT of its own
  * accord has waited a leader timeout, by its own clock, for one of these: an envelope that came to it, a sequence on which it voted, a
  * membership that is to end, or the start of the regency. It asks of its own accord unless f+1 others, or the leader, have asked before.
  *
- * <p>With fast failover the same holds for SUSPECT, where a closed link or a PING is a reason too. A STOP of its own accord then
- * needs the suspicions of a quorum.
+ * <p>A closed link or a PING is a reason too. A STOP of its own accord needs the suspicions of a quorum.
  */
 final class Punctuality implements Check {
     /** What one replica waits for, and since when by its own clock. */
@@ -245,8 +244,7 @@ final class Punctuality implements Check {
         int leader = leaderBefore(wanted);
         boolean isOwnAccord =
                 leader != seat && !hasAsked(leader, wanted) && others(seat, wanted) <= facts.faultyMax(wanted);
-        boolean needsQuorum = facts.settings().hasFastFailover();
-        boolean hasReason = needsQuorum ? otherSuspicions(seat, wanted) + 1 >= facts.quorum(wanted) : wasLate(seat);
+        boolean hasReason = otherSuspicions(seat, wanted) + 1 >= facts.quorum(wanted);
         if (isOwnAccord
                 && facts.isCorrect(leader)
                 && !vacant.containsEntry(wanted.membership(), leader)
@@ -257,7 +255,7 @@ final class Punctuality implements Check {
                     seat,
                     0,
                     "replica " + seat + " leaves replica " + leader + " in " + wanted
-                            + (needsQuorum ? " without a quorum of suspicions" : " and has waited for nothing")));
+                            + " without a quorum of suspicions"));
         }
         seats.get(seat).startSince = now(seat);
     }

@@ -85,15 +85,11 @@ public record Swarm(
         int window = random.pick(List.of(1, 2, 4, 8));
         int interval = window * random.pick(List.of(1, 2)) + random.below(3);
         long leaderTimeoutMicros = random.pick(List.of(250_000L, 500_000L, 1_000_000L, 2_000_000L));
-        return new OrderSettings(
-                window,
-                interval,
-                random.pick(List.of(1, 2, 8, 64)),
-                random.pick(BATCH_BYTES_MAX),
-                random.pick(PENDING_MAX),
-                leaderTimeoutMicros,
-                leaderTimeoutMicros / 2,
-                5 * leaderTimeoutMicros);
+        return OrderSettings.DEFAULT
+                .withWindow(window, interval)
+                .withBatchesUpTo(random.pick(List.of(1, 2, 8, 64)), random.pick(BATCH_BYTES_MAX))
+                .withPendingEnvelopesMax(random.pick(PENDING_MAX))
+                .withTimersMicros(leaderTimeoutMicros, leaderTimeoutMicros / 2, 5 * leaderTimeoutMicros);
     }
 
     /** Each one is on in most runs. Waits are shorter and longer than the delays of links. */
@@ -104,10 +100,10 @@ public record Swarm(
                 random.below(2) == 0);
     }
 
-    /** Mostly that of production. Some runs have none, and some have one that slow links exceed. */
+    /** Mostly that of production. Some runs have one that slow links exceed, and some leave all to the leader timeout. */
     public long pingTimeoutMicros(RandomStream random) {
-        long usual = settings.withFastFailover().pingTimeoutMicros();
-        return random.pick(List.of(0L, usual / 4, usual, usual, usual));
+        long usual = settings.pingTimeoutMicros();
+        return random.pick(List.of(settings.leaderTimeoutMicros(), usual / 4, usual, usual, usual));
     }
 
     private static LinkPolicy links(RandomStream random) {

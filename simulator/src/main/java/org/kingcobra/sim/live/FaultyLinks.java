@@ -70,15 +70,11 @@ final class FaultyLinks implements AutoCloseable {
         plot = new Plot(RandomStream.named(seed, "plot"));
 
         OrderSettings usual = OrderSettings.DEFAULT;
-        settings = new OrderSettings(
-                usual.window(),
-                usual.checkpointInterval(),
-                engine.batchEnvelopesMax(),
-                engine.envelopeBytesMax(),
-                usual.pendingEnvelopesMax(),
-                TimeUnit.MILLISECONDS.toMicros(engine.leaderTimeoutMillis()),
-                usual.statusMicros(),
-                usual.idleStatusMicros());
+        settings = usual.withBatchesUpTo(engine.batchEnvelopesMax(), engine.envelopeBytesMax())
+                .withTimersMicros(
+                        TimeUnit.MILLISECONDS.toMicros(engine.leaderTimeoutMillis()),
+                        usual.statusMicros(),
+                        usual.idleStatusMicros());
     }
 
     Links around(Links direct) {

@@ -28,7 +28,11 @@ import org.kingcobra.sim.kernel.RandomStream;
 /** The place of a faulty replica that is alone: a group with keys and nobody in it; what it sends of itself is written down. */
 final class Alone implements Place {
     static final int FAULTY = 0;
-    static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 16, 200_000, 50_000, 500_000);
+    static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(16)
+            .withTimersMicros(200_000, 50_000, 500_000);
 
     private final RandomStream random;
     private final List<Identity> identities;

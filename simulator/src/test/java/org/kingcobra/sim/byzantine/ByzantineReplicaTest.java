@@ -59,7 +59,11 @@ class ByzantineReplicaTest {
         int window = 1 + random.below(8);
         int interval = window + random.below(8);
         int batch = 1 + random.below(16);
-        return new OrderSettings(window, interval, batch, 1 << 20, 1_024, 200_000, 50_000, 500_000);
+        return OrderSettings.DEFAULT
+                .withWindow(window, interval)
+                .withBatchesUpTo(batch, 1 << 20)
+                .withPendingEnvelopesMax(1_024)
+                .withTimersMicros(200_000, 50_000, 500_000);
     }
 
     private static void cut(Stage stage, int replicas, RandomStream random) {

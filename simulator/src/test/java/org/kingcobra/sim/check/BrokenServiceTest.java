@@ -27,7 +27,11 @@ import org.kingcobra.sim.workload.StateMachineWorkload;
 
 /** A user's counter that looks at what differs from replica to replica, as a clock or the order of a hash map does. */
 class BrokenServiceTest {
-    private static final OrderSettings SETTINGS = new OrderSettings(2, 8, 16, 1 << 20, 256, 200_000, 50_000, 500_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(2, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(256)
+            .withTimersMicros(200_000, 50_000, 500_000);
 
     @Test
     void theFirstDivergingCommandOfAServiceThatIsNotDeterministicIsNamedAndNoReplicaConvicted() {

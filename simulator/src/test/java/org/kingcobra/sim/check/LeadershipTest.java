@@ -41,6 +41,20 @@ class LeadershipTest {
         told.checks.said(told.nowMicros, seat, new Message.Stop(vote));
     }
 
+    /** The replica sends SUSPECT for the leader before this regency. */
+    private void suspect(int seat, long regency) {
+        told.checks.said(told.nowMicros, seat, new Message.Suspect(0, regency - 1));
+    }
+
+    @Test
+    void aStopNeedsAQuorumOfSuspicionsHoweverLateTheLeaderIs() {
+        told.checks.arrived(1, told.signed(told.alice, 1, 1));
+        told.nowMicros += TIMEOUT;
+        suspect(1, 1);
+        stop(1, 1);
+        expect("replica 1 leaves replica 0");
+    }
+
     private void write(int seat, Slot slot) {
         Vote vote = told.membership
                 .numbered(slot.membership())
@@ -56,7 +70,7 @@ class LeadershipTest {
     void aLeaderIsLeftWhoHasLetAnEnvelopeWait() {
         told.checks.arrived(1, told.signed(told.alice, 1, 1));
         told.nowMicros += TIMEOUT;
-        stop(1, 1);
+        suspect(1, 1);
         expect();
     }
 
@@ -64,8 +78,8 @@ class LeadershipTest {
     void aLeaderIsLeftTooSoon() {
         told.checks.arrived(1, told.signed(told.alice, 1, 1));
         told.nowMicros += TIMEOUT / 2;
-        stop(1, 1);
-        expect("I19 at " + TIMEOUT / 2 + " us, node 1: replica 1 leaves replica 0");
+        suspect(1, 1);
+        expect("I19 at " + TIMEOUT / 2 + " us, node 1: replica 1 suspects the leader");
     }
 
     @Test
@@ -76,7 +90,7 @@ class LeadershipTest {
         told.execute(1, envelope);
         told.checks.arrived(1, envelope); // again, as clients do
         told.nowMicros += 2 * TIMEOUT;
-        stop(1, 1);
+        suspect(1, 1);
         expect("I19");
     }
 
@@ -84,7 +98,7 @@ class LeadershipTest {
     void aVoteThatComesToNothingIsAReason() {
         write(1, new Slot(0, 0, 1));
         told.nowMicros += TIMEOUT;
-        stop(1, 1);
+        suspect(1, 1);
         expect();
     }
 
@@ -92,6 +106,8 @@ class LeadershipTest {
     void whoeverJoinsOthersNeedsNoReason() {
         told.checks.arrived(1, told.signed(told.alice, 1, 1));
         told.nowMicros += TIMEOUT;
+        suspect(1, 1);
+        suspect(2, 1);
         stop(1, 1);
         stop(2, 1); // the last seat misbehaves, and may have asked for anything
         expect();
@@ -108,6 +124,8 @@ class LeadershipTest {
     void aFaultyLeaderMayBeLeftAtAnyTime() {
         told.checks.arrived(1, told.signed(told.alice, 1, 1));
         told.nowMicros += TIMEOUT;
+        suspect(1, Told.FAULTY);
+        suspect(2, Told.FAULTY);
         stop(1, Told.FAULTY);
         told.nowMicros += 1;
         stop(1, Told.FAULTY + 1);
@@ -139,7 +157,7 @@ class LeadershipTest {
     void whatAFailingDiskHasHeldUpMayBeSaidLate() {
         told.disks.get(1).setFailing(true);
         told.disks.get(1).append("log-1", ByteString.copyFromUtf8("a record"));
-        stop(1, 1);
+        suspect(1, 1);
         expect();
     }
 
@@ -147,11 +165,13 @@ class LeadershipTest {
     void aRegencyThatDoesNotStartIsLeftAfterATimeout() {
         told.checks.arrived(1, told.signed(told.alice, 1, 1));
         told.nowMicros += TIMEOUT;
+        suspect(1, 1);
+        suspect(2, 1);
         stop(1, 1);
         told.execute(1, told.secretly(told.alice, 1, 1));
         told.spent = true;
         told.nowMicros += 3 * TIMEOUT;
-        stop(1, 3);
+        suspect(1, 3);
         expect();
     }
 

@@ -45,6 +45,9 @@ class PromisesTest {
     private void stop(int seat, long regency) {
         told.checks.arrived(seat, told.secretly(told.alice, 1, 1));
         told.nowMicros += Told.SETTINGS.leaderTimeoutMicros();
+        int peer = (seat + 2) % Told.FAULTY; // With the faulty replica, the suspicions make a quorum.
+        told.checks.said(told.nowMicros, peer, new Message.Ping(0));
+        told.checks.said(told.nowMicros, peer, new Message.Suspect(0, regency - 1));
         Vote vote = vote(seat, SignedKind.STOP, regency, 0, "");
         told.checks.said(told.nowMicros, seat, new Message.Stop(vote));
     }

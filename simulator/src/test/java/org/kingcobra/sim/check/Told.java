@@ -46,7 +46,11 @@ import org.kingcobra.sim.kernel.SimDisk;
 final class Told {
     static final int FAULTY = 3;
     static final Slot SLOT = new Slot(0, FAULTY, 1);
-    static final OrderSettings SETTINGS = new OrderSettings(4, 8, 16, 1 << 20, 16, 200_000, 50_000, 500_000);
+    static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(4, 8)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(16)
+            .withTimersMicros(200_000, 50_000, 500_000);
 
     private final SimKeys keys = new SimKeys(RandomStream.named(1, "keys"));
     final List<Identity> replicas = IntStream.range(0, 4)

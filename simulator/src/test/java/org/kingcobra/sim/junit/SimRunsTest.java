@@ -144,7 +144,7 @@ class SimRunsTest {
         String page = Files.readString(Path.of(last.substring("timeline: ".length())));
         assertTrue(page.contains("class=\"violated\"") && page.contains("<tr class=\"violates\">"), page);
         String replay = lines.stream()
-                .filter(line -> line.startsWith("replay: @SimTest(replay = \"v1:"))
+                .filter(line -> line.startsWith("replay: @SimTest(replay = \"v2:"))
                 .findFirst()
                 .orElseThrow();
         assertTrue(replay.endsWith("\")"), replay);

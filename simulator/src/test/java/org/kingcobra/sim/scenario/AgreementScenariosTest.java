@@ -199,7 +199,7 @@ class AgreementScenariosTest {
                     .misbehaved(Behaviour.INVALID_SIGNATURES);
         }
         SimReport withRealKeys = Simulation.run(Scenario.parse(
-                "v1:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:1.10.3.20000:2000000:within.ED25519:"
+                "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:1.10.3.20000:2000000:within.ED25519:"
                         + "byz,0,0-ever,INVALID_SIGNATURES"));
         assertEquals(List.of(), withRealKeys.violations());
         assertTrue(withRealKeys.behaviours().containsKey(Behaviour.INVALID_SIGNATURES));

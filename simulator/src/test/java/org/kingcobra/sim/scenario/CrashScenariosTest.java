@@ -70,7 +70,9 @@ class CrashScenariosTest {
 
     /** As many leaders as may crash, each in its own regency; the first is only cut off where a change of leaders is wanted. */
     private static void crash(Step step, int f, int copies, Optional<DiskOutcome> found) {
-        Stage stage = new Stage(copies, new Stage.Size(3 * f + 1, 4, 16));
+        int operations =
+                step == Step.CHECKPOINT || step == Step.STABLE ? 32 : 16; // enough for a checkpoint under each leader
+        Stage stage = new Stage(copies, new Stage.Size(3 * f + 1, 4, operations));
         int first = step.isOfLeaderChange() ? 1 : 0;
         if (step.isOfLeaderChange()) {
             stage.cutOff(0, CUT_OFF_MICROS, REUNITED_MICROS);

@@ -64,7 +64,11 @@ class LivenessScenariosTest {
     @Test
     @Attack("L6")
     void aFloodOfOperationsAtTheLeaderAloneBringsNobodyDown() {
-        OrderSettings small = new OrderSettings(4, 8, 16, 1 << 20, 32, 200_000, 50_000, 500_000);
+        OrderSettings small = OrderSettings.DEFAULT
+                .withWindow(4, 8)
+                .withBatchesUpTo(16, 1 << 20)
+                .withPendingEnvelopesMax(32)
+                .withTimersMicros(200_000, 50_000, 500_000);
         Stage stage = new Stage(1, Stage.Size.of(4), small);
         AtomicInteger mostPending = new AtomicInteger();
         for (int number = 1; number <= 400; number++) {
@@ -132,7 +136,7 @@ class LivenessScenariosTest {
             Stage idle = new Stage(seed, new Stage.Size(4, 1, 5)).behaviours(0, Behaviour.SLOW_LEADER);
             assertEquals(
                     0, idle.survives().misbehaved(Behaviour.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
-            Stage busy = Stage.of(seed, 4).behaviours(0, Behaviour.SLOW_LEADER);
+            Stage busy = new Stage(seed, new Stage.Size(4, 8, 10)).behaviours(0, Behaviour.SLOW_LEADER);
             assertEquals(1, busy.survives().regency(1), () -> "some waited for two of its batches: " + busy);
         }
     }
@@ -140,7 +144,7 @@ class LivenessScenariosTest {
     @Test
     @Attack("L5")
     void clocksThatJumpRunWrongOrLieMoveAgreedTimeNoFurtherThanACorrectOneShows() {
-        String replay = "v1:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.3.20000:2000000:within.clock20000:"
+        String replay = "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.3.20000:2000000:within.clock20000:"
                 + "byz,1,0-ever,FALSE_TIME+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
                 + "+pause,3,500000-1200000+links,0-ever,100,1000,10000,0,0";
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -18,7 +18,7 @@ import org.kingcobra.sim.fault.Behaviour;
 class ReadScenariosTest {
     /** Replica 1 misbehaves; replica 3 hears no other replica for a while, and answers clients all the same. */
     private static final String FAULTY_AND_LAGGING =
-            "v1:4:1:register:4.8.16.1048576.1024.200000.50000.500000:4.25.3.10000:2000000:within:byz,1,0-ever,"
+            "v2:4:1:register:4.8.16.1048576.1024.200000.50000.500000:4.25.3.10000:2000000:within:byz,1,0-ever,"
                     + "STALE+oneway,100000-1500000,0.1.2,3+links,0-ever,100,1000,0,0,0";
 
     private static final int SEEDS = Stage.seeds(10);

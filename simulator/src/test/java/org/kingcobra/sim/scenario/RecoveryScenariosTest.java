@@ -82,6 +82,14 @@ class RecoveryScenariosTest {
         assertTrue(behaviours > 0, "nobody has misreported its checkpoint");
     }
 
+    /** The group decides twice as much in a status period as the log of the lagging replica holds. */
+    @Test
+    void aReplicaCatchesUpWithAGroupThatOutrunsItsLog() {
+        Stage stage = new Stage(0, new Stage.Size(4, 4, 500)).cutOff(3, 2_000, 200_000);
+        stage.inOrder().run();
+        assertTrue(stage.executed(3) >= stage.executed(0) - Stage.SETTINGS.window(), stage::toString);
+    }
+
     @Test
     @Attack("E8")
     void aReplicaCatchesUpWhileTheOthersGoOn() {

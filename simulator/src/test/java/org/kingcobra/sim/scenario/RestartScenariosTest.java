@@ -219,8 +219,8 @@ class RestartScenariosTest {
     @Test
     void aReplicaThatSleptThroughTheRemovalOfItsLeaderHasAReasonToLeaveIt() {
         String replay =
-                "v1:8:305685955466809604:counter:2.4.2.1048576.4.1000000.500000.5000000+1000.16384.1+ping20833:2"
-                        + ".50.16.1500000:9000000:within.spare4.FORMAT2:links,0-ever,100,300,0,0,1000+part,6063978-9298676"
+                "v2:8:305685955466809604:counter:2.4.2.1048576.4.1000000.500000.5000000+1000.16384.1+ping20833:2"
+                        + ".50.16.1500000:9000000:within.spare4:links,0-ever,100,300,0,0,1000+part,6063978-9298676"
                         + ",0.2.3.4.8.9/1.5.6.7+part,9298676-11817273,0.1.2.3.7/4.5.6+skew,5,6068038-6082363,-47776,339795"
                         + "+clog,4410151-4410290,0,1+clog,7069418-7069590,0,2+disk,2,7880188-7882014,FAILING+client,1,4130"
                         + "583-4446988,ABSURD_NUMBERS+disk,6,7176950-8157430,SLOW+pause,0,2254944-2309744+pause,1,4429460-"

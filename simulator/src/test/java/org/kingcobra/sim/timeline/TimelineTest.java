@@ -31,7 +31,7 @@ import org.kingcobra.sim.workload.StateMachineWorkload;
 /** What a page says of runs that are known. */
 class TimelineTest {
     private static final String GROUP =
-            "v1:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:";
+            "v2:4:5:test:2.8.16.1048576.256.200000.50000.500000:1.12.4.100000:1500000:within:";
     private static final Scenario LEADERLESS =
             Scenario.parse(GROUP + "pause,0,300000-1400000+disk,2,400000-600000,SLOW");
 

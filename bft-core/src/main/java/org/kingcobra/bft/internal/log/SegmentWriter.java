@@ -92,8 +92,9 @@ final class SegmentWriter {
 
     private Storage.Outcome beginSegment(long newBegin) {
         long next = index + 1;
-        List<ByteString> carried =
-                newest.values().stream().map(LogRecordCodec::encode).toList();
+        List<ByteString> carried = newest.values().stream()
+                .map(entry -> LogRecordCodec.encode(entry, settings.format()))
+                .toList();
         SegmentHeader header = new SegmentHeader(
                 settings.owner(),
                 next,

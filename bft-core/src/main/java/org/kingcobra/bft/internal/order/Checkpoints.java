@@ -31,6 +31,11 @@ final class Checkpoints {
         stabilise();
     }
 
+    /** Whether it knows the digest of its own state at a checkpoint that is not stable yet. */
+    boolean hasReached(long sequence) {
+        return ownStates.containsKey(sequence);
+    }
+
     private void sign(long sequence, Digest digest) {
         Slot slot = new Slot(state.membershipOf(sequence), 0, sequence);
         Vote own = state.sign(SignedKind.CHECKPOINT, slot, digest);

@@ -146,8 +146,9 @@ final class FailureDetector {
     void tick(boolean isLate) {
         isLeaderLate = isWatching() ? isLate : isLeaderLate;
         long sinceMicros = waitingSinceMicros(state.waitingSinceMicros());
-        if (state.nowMicros >= pingAtMicros(sinceMicros)) {
-            ping();
+        long pingAtMicros = pingAtMicros(sinceMicros);
+        if (state.nowMicros >= pingAtMicros) {
+            ping(state.nowMicros - pingAtMicros);
         }
         if (isLate || state.nowMicros >= hintAtMicros(sinceMicros)) {
             suspect();
@@ -195,11 +196,14 @@ final class FailureDetector {
                         || suspicion.executed() == state.instances.executed());
     }
 
-    private void ping() {
+    /** Time by which this replica is late itself does not count against the leader, which may have stood still with it. */
+    private void ping(long lateMicros) {
         int leader = state.regencies.leader();
         if (pongDueMicros == NEVER) {
             peer(leader).pingedMicros = state.nowMicros;
             pongDueMicros = state.nowMicros + pingTimeoutMicros(peer(leader));
+        } else if (pongDueMicros > quietSinceMicros) {
+            pongDueMicros += lateMicros;
         }
         quietSinceMicros = state.nowMicros;
         state.send(leader, new Message.Ping(state.instances.executed()));
@@ -240,9 +244,7 @@ final class FailureDetector {
     }
 
     private boolean isWatching() {
-        return state.settings.hasFastFailover()
-                && state.takesPart()
-                && state.regencies.stopped() <= state.regencies.installed();
+        return state.takesPart() && state.regencies.stopped() <= state.regencies.installed();
     }
 
     private long pingTimeoutMicros(Peer peer) {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
 
@@ -23,6 +24,7 @@ final class Fetching {
     private final LeaderChange leaderChange;
     private final Checkpoints checkpoints;
     private final PeerRateLimit answers;
+    private final PeerRateLimit continuations;
     private final PeerRateLimit repeatedBytes;
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
     private final TreeMap<Integer, Pushed> pushed = new TreeMap<>();
@@ -32,8 +34,9 @@ final class Fetching {
      * The decisions that a peer was sent, and since when.
      *
      * @param isPart whether more remain; the next answer then continues even if the peer makes progress
+     * @param share of a full answer that the last one took, by its decisions or its bytes, in 512ths
      */
-    private record Pushed(long upTo, long sinceMicros, boolean isPart) {}
+    private record Pushed(long upTo, long sinceMicros, boolean isPart, long share) {}
 
     Fetching(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints) {
         this.state = state;
@@ -41,6 +44,7 @@ final class Fetching {
         this.checkpoints = checkpoints;
         long periodMicros = state.settings.statusMicros() / 2;
         this.answers = new PeerRateLimit(1, periodMicros);
+        this.continuations = new PeerRateLimit(DECISIONS_PER_ANSWER, periodMicros);
         this.repeatedBytes = new PeerRateLimit(BATCHES_PER_PERIOD * state.settings.batchBytesMax(), periodMicros);
     }
 
@@ -63,6 +67,18 @@ final class Fetching {
     /** On a state from others: send STATUS at once, to get the decisions after it. */
     void onRestored() {
         state.broadcast(status());
+    }
+
+    /**
+     * On the end of the log, once the digest of its last checkpoint is known: send STATUS at once. Otherwise a replica would
+     * gain 2K decisions a status period, and never catch up with a group that decides more.
+     */
+    void onProgress() {
+        long executed = state.instances.executed();
+        if (executed == state.instances.stableSequence() + state.settings.logLength()
+                && checkpoints.hasReached(executed - executed % state.settings.checkpointInterval())) {
+            state.broadcast(status());
+        }
     }
 
     private void fetchMissing(boolean standsStill) {
@@ -151,22 +167,23 @@ final class Fetching {
      * because they would only lengthen its queue. A peer in an earlier membership cannot use votes, so it gets decisions.
      */
     void onStatus(int from, Message.Status status) {
-        if (!state.require(answers.take(from, 1, state.nowMicros), Refusal.OVER_LIMIT)) {
+        if (!state.require(answers.take(from, 1, state.nowMicros) || mayContinue(from, status), Refusal.OVER_LIMIT)) {
             return;
         }
         Message.Status before = latest.put(from, status);
         boolean standsStill = before == null || status.executed() <= before.executed();
         if (!standsStill) { // What was sent is arriving, so it is not sent again.
-            pushed.computeIfPresent(from, (peer, last) -> new Pushed(last.upTo(), state.nowMicros, last.isPart()));
+            pushed.computeIfPresent(
+                    from, (peer, last) -> new Pushed(last.upTo(), state.nowMicros, last.isPart(), last.share()));
         }
         if (status.membership() == state.membership.id()) {
             repeatLeaderChange(from, status);
             if (standsStill) {
-                repeatVotes(from, status);
+                repeatVotes(from, status.executed(), this::isLate);
             }
         }
         boolean isCatchingUp = standsStill || pushedTo(from).isPart() || status.membership() < state.membership.id();
-        if (state.settings.hasFastFailover() && isCatchingUp && status.executed() < state.instances.stableSequence()) {
+        if (isCatchingUp && status.executed() < state.instances.stableSequence()) {
             serveLaggard(from, status);
             return;
         }
@@ -174,8 +191,17 @@ final class Fetching {
             repeatCheckpoints(from, status);
         }
         if (isCatchingUp) {
-            repeatDecisions(from, status.executed(), status.stable());
+            repeatDecisions(from, status, status.stable());
         }
+    }
+
+    /** A peer that has executed a partial answer gets the next part at once, until the parts add up to a full answer. */
+    private boolean mayContinue(int from, Message.Status status) {
+        Pushed last = pushedTo(from);
+        return last.isPart()
+                && last.share() > 0
+                && status.executed() >= last.upTo()
+                && continuations.take(from, last.share(), state.nowMicros);
     }
 
     /**
@@ -186,7 +212,7 @@ final class Fetching {
         state.retained.want(state.nowMicros);
         if (state.retained.decision(status.executed() + 1).isEmpty()) {
             repeatCheckpoints(from, status);
-            pushed.put(from, new Pushed(0, state.nowMicros, true));
+            pushed.put(from, new Pushed(0, state.nowMicros, true, 0));
             return;
         }
         Optional<Certificate> reached =
@@ -197,7 +223,7 @@ final class Fetching {
                 >= stable + state.settings.logLength()) { // No retained certificate makes room in its log.
             repeatCheckpoints(from, status);
         }
-        repeatDecisions(from, status.executed(), stable);
+        repeatDecisions(from, status, stable);
     }
 
     /** The peer still makes progress, but it will stop at the end of its log. */
@@ -220,9 +246,9 @@ final class Fetching {
         }
     }
 
-    private void repeatVotes(int from, Message.Status status) {
-        for (Instance instance : state.instances.after(status.executed())) {
-            if (!instance.isDecided() && isLate(instance)) {
+    private void repeatVotes(int from, long executed, Predicate<Instance> isMissed) {
+        for (Instance instance : state.instances.after(executed)) {
+            if (!instance.isDecided() && isMissed.test(instance)) {
                 instance.proposal(state.regencies.installed())
                         .flatMap(Instance.Proposal::signed)
                         .ifPresent(proposed -> repeatProposal(from, instance, proposed));
@@ -257,10 +283,13 @@ final class Fetching {
         }
     }
 
-    /** Sends decisions up to the end of the peer's log. For later ones the peer needs a state first. */
-    private void repeatDecisions(int from, long executed, long stable) {
+    /**
+     * Sends decisions up to the end of the peer's log. After the last of several parts it also repeats its open votes. The peer
+     * has dropped them as beyond its log, and would fall behind again without them.
+     */
+    private void repeatDecisions(int from, Message.Status status, long stable) {
         Pushed before = pushedTo(from);
-        long upTo = Math.max(executed, before.upTo());
+        long upTo = Math.max(status.executed(), before.upTo());
         int count = 0;
         long bytes = 0;
         Optional<Message.Decided> next = decisionAfter(upTo);
@@ -274,7 +303,11 @@ final class Fetching {
             state.send(from, next.get());
             next = decisionAfter(upTo);
         }
-        pushed.put(from, new Pushed(upTo, before.sinceMicros(), next.isPresent()));
+        long share = Math.max(count, bytes * DECISIONS_PER_ANSWER / state.settings.batchBytesMax());
+        pushed.put(from, new Pushed(upTo, before.sinceMicros(), next.isPresent(), share));
+        if (before.isPart() && count > 0 && next.isEmpty() && status.membership() == state.membership.id()) {
+            repeatVotes(from, upTo, instance -> true);
+        }
     }
 
     private Optional<Message.Decided> decisionAfter(long sequence) {
@@ -284,9 +317,9 @@ final class Fetching {
     }
 
     private Pushed pushedTo(int peer) {
-        Pushed last = pushed.getOrDefault(peer, new Pushed(0, state.nowMicros, false));
+        Pushed last = pushed.getOrDefault(peer, new Pushed(0, state.nowMicros, false, 0));
         boolean isLong = state.nowMicros - last.sinceMicros() >= PERIODS_TO_REPEAT * state.settings.statusMicros();
-        return isLong ? new Pushed(0, state.nowMicros, last.isPart()) : last;
+        return isLong ? new Pushed(0, state.nowMicros, last.isPart(), 0) : last;
     }
 
     private boolean maySend(int peer, Batch batch) {

@@ -56,12 +56,10 @@ final class Forwarding {
             return;
         }
         forward(state.pool.awaited.takeLate(since -> timeout.forwardAtMicros(since) <= state.nowMicros));
-        if (state.settings.hasFastFailover()) {
-            if (isLeaderIdle() && state.nowMicros >= quietSinceMicros + patienceMicros()) {
-                servedMicros = state.nowMicros;
-            }
-            forward(state.pool.awaited.takeSkipped(servedMicros - patienceMicros(), state.nowMicros));
+        if (isLeaderIdle() && state.nowMicros >= quietSinceMicros + patienceMicros()) {
+            servedMicros = state.nowMicros;
         }
+        forward(state.pool.awaited.takeSkipped(servedMicros - patienceMicros(), state.nowMicros));
     }
 
     long nextWakeMicros() {
@@ -74,7 +72,7 @@ final class Forwarding {
     }
 
     private long nextSkipMicros() {
-        long arrivedMicros = state.settings.hasFastFailover() ? state.pool.awaited.nextSkippedMicros() : Long.MAX_VALUE;
+        long arrivedMicros = state.pool.awaited.nextSkippedMicros();
         if (arrivedMicros <= servedMicros - patienceMicros()) {
             return state.nowMicros;
         }

@@ -16,9 +16,9 @@ import org.kingcobra.bft.model.Wire;
 public final class LogRecordCodec {
     private LogRecordCodec() {}
 
-    /** In version 1. */
+    /** In the newest version. */
     public static ByteString encode(LogRecord entry) {
-        return encode(entry, FormatVersion.V1);
+        return encode(entry, FormatVersion.NEWEST);
     }
 
     public static ByteString encode(LogRecord entry, FormatVersion version) {

@@ -28,9 +28,9 @@ import org.kingcobra.bft.model.Wire;
 public final class MessageCodec {
     private MessageCodec() {}
 
-    /** In version 1, which every replica reads. */
+    /** In the newest version. A link encodes in the version that its ends have agreed on. */
     public static ByteString encode(Message message) {
-        return encode(message, FormatVersion.V1);
+        return encode(message, FormatVersion.NEWEST);
     }
 
     public static ByteString encode(Message message, FormatVersion version) {

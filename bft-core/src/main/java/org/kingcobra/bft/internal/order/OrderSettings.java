@@ -14,8 +14,7 @@ import static com.google.common.base.Preconditions.checkArgument;
  * @param statusMicros how often a replica with unfinished work tells where it stands
  * @param idleStatusMicros how often one without does
  * @param shortcuts what saves signature checks and bytes while all goes well
- * @param pingTimeoutMicros how long a leader may leave a PING unanswered. With 0 there is no fast failover
- *     (docs/failover.md): a replica sends STOP when its own leader timeout ends, as in Mod-SMaRt
+ * @param pingTimeoutMicros how long a leader may leave a PING unanswered (docs/failover.md)
  */
 public record OrderSettings(
         int window,
@@ -28,10 +27,20 @@ public record OrderSettings(
         long idleStatusMicros,
         Shortcuts shortcuts,
         long pingTimeoutMicros) {
-    public static final OrderSettings DEFAULT =
-            new OrderSettings(8, 128, 1_024, 4 << 20, 1 << 16, 500_000, 100_000, 1_000_000);
-
     private static final int PING_TIMEOUTS_PER_LEADER_TIMEOUT = 12;
+
+    /** Groups, simulations and tests all derive their settings from these. */
+    public static final OrderSettings DEFAULT = new OrderSettings(
+            8,
+            128,
+            1_024,
+            4 << 20,
+            1 << 16,
+            500_000,
+            100_000,
+            1_000_000,
+            Shortcuts.USUAL,
+            usualPingTimeoutMicros(500_000));
 
     /**
      * Savings in the normal case (docs/PROTOCOL.md, section 2). Replicas of one group may differ in them.
@@ -42,7 +51,6 @@ public record OrderSettings(
      * @param growsBatches whether a leader holds back a batch that is smaller than all its undecided ones together
      */
     public record Shortcuts(long lastVoteWaitMicros, int inlineBytesMax, boolean growsBatches) {
-        public static final Shortcuts NONE = new Shortcuts(0, Integer.MAX_VALUE, false);
         public static final Shortcuts USUAL = new Shortcuts(1_000, 16 << 10, true);
 
         public Shortcuts {
@@ -67,7 +75,7 @@ public record OrderSettings(
         checkArgument(pendingEnvelopesMax >= 1, "expected room for at least 1 envelope, got %s", pendingEnvelopesMax);
         checkArgument(
                 leaderTimeoutMicros >= 1, "expected a leader timeout of at least 1 us, got %s", leaderTimeoutMicros);
-        checkArgument(pingTimeoutMicros >= 0, "expected a ping timeout of at least 0 us, got %s", pingTimeoutMicros);
+        checkArgument(pingTimeoutMicros >= 1, "expected a ping timeout of at least 1 us, got %s", pingTimeoutMicros);
         checkArgument(statusMicros >= 1, "expected a status period of at least 1 us, got %s", statusMicros);
         checkArgument(
                 idleStatusMicros >= statusMicros,
@@ -76,17 +84,71 @@ public record OrderSettings(
                 idleStatusMicros);
     }
 
-    /** Without shortcuts and fast failover. */
-    public OrderSettings(
-            int window,
-            int checkpointInterval,
-            int batchEnvelopesMax,
-            int batchBytesMax,
-            int pendingEnvelopesMax,
-            long leaderTimeoutMicros,
-            long statusMicros,
-            long idleStatusMicros) {
-        this(
+    /** A silent leader is left after about a tenth of the leader timeout. */
+    public static long usualPingTimeoutMicros(long leaderTimeoutMicros) {
+        return Math.max(1, leaderTimeoutMicros / PING_TIMEOUTS_PER_LEADER_TIMEOUT);
+    }
+
+    /** With another window W and checkpoint interval K. */
+    public OrderSettings withWindow(int instances, int interval) {
+        return new OrderSettings(
+                instances,
+                interval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                pendingEnvelopesMax,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                shortcuts,
+                pingTimeoutMicros);
+    }
+
+    public OrderSettings withBatchesUpTo(int envelopes, int bytes) {
+        return new OrderSettings(
+                window,
+                checkpointInterval,
+                envelopes,
+                bytes,
+                pendingEnvelopesMax,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                shortcuts,
+                pingTimeoutMicros);
+    }
+
+    public OrderSettings withPendingEnvelopesMax(int envelopes) {
+        return new OrderSettings(
+                window,
+                checkpointInterval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                envelopes,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                shortcuts,
+                pingTimeoutMicros);
+    }
+
+    /** With another leader timeout and other status periods. The ping timeout follows the leader timeout. */
+    public OrderSettings withTimersMicros(long leaderTimeout, long status, long idleStatus) {
+        return new OrderSettings(
+                window,
+                checkpointInterval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                pendingEnvelopesMax,
+                leaderTimeout,
+                status,
+                idleStatus,
+                shortcuts,
+                usualPingTimeoutMicros(leaderTimeout));
+    }
+
+    public OrderSettings withPingTimeoutMicros(long micros) {
+        return new OrderSettings(
                 window,
                 checkpointInterval,
                 batchEnvelopesMax,
@@ -95,28 +157,11 @@ public record OrderSettings(
                 leaderTimeoutMicros,
                 statusMicros,
                 idleStatusMicros,
-                Shortcuts.NONE,
-                0);
+                shortcuts,
+                micros);
     }
 
     public OrderSettings with(Shortcuts other) {
-        return with(other, pingTimeoutMicros);
-    }
-
-    public OrderSettings withPingTimeoutMicros(long micros) {
-        return with(shortcuts, micros);
-    }
-
-    /** With the ping timeout of production: a silent leader is left after about a tenth of the leader timeout. */
-    public OrderSettings withFastFailover() {
-        return withPingTimeoutMicros(leaderTimeoutMicros / PING_TIMEOUTS_PER_LEADER_TIMEOUT);
-    }
-
-    public boolean hasFastFailover() {
-        return pingTimeoutMicros > 0;
-    }
-
-    private OrderSettings with(Shortcuts other, long pingMicros) {
         return new OrderSettings(
                 window,
                 checkpointInterval,
@@ -127,7 +172,7 @@ public record OrderSettings(
                 statusMicros,
                 idleStatusMicros,
                 other,
-                pingMicros);
+                pingTimeoutMicros);
     }
 
     /** L: how far votes may go beyond the stable checkpoint, at least K + W (rule 6). */

@@ -47,7 +47,7 @@ public final class OrderingReplica {
         fetching = new Fetching(state, leaderChange, checkpoints);
         detector = new FailureDetector(state, timeout, leaderChange);
         early = new EarlyMessages(state);
-        timers = new Timers(state, timeout, leaderChange, fetching, detector);
+        timers = new Timers(state, timeout, fetching, detector);
     }
 
     /**
@@ -58,8 +58,7 @@ public final class OrderingReplica {
     public List<Effect> step(Event event, long nowMicros) {
         beginAt(nowMicros);
         event.visit(eventHandlers);
-        while (state.settings.hasFastFailover()
-                && (wasSynced != state.regencies.isSynced() || !followed.equals(Optional.of(regency())))) {
+        while (wasSynced != state.regencies.isSynced() || !followed.equals(Optional.of(regency()))) {
             followRegency();
         }
         return state.takeEffects();
@@ -157,9 +156,7 @@ public final class OrderingReplica {
             state.pool.startOver(); // what this replica proposed may have found no room
             timeout.startOver(state.nowMicros);
             checkpoints.onRestored(checkpoint);
-            if (state.settings.hasFastFailover()) {
-                fetching.onRestored();
-            }
+            fetching.onRestored();
             stepDownIfLedBefore();
         }
     }
@@ -265,7 +262,7 @@ public final class OrderingReplica {
             boolean mayBeEarly = state.refusal
                     .filter(why -> why == Refusal.OTHER_REGENCY || why == Refusal.NOT_NEEDED)
                     .isPresent();
-            if (mayBeEarly && state.settings.hasFastFailover()) {
+            if (mayBeEarly) {
                 early.offer(event.from(), event.message());
             }
             voting.advanceAll();
@@ -274,12 +271,14 @@ public final class OrderingReplica {
         @Override
         public void executed(Event.Executed event) {
             OrderingReplica.this.executed(event);
+            fetching.onProgress();
             voting.advanceAll();
         }
 
         @Override
         public void reached(Event.Reached event) {
             checkpoints.onReached(event.sequence(), event.state());
+            fetching.onProgress();
         }
 
         @Override

@@ -8,20 +8,13 @@ final class Timers {
 
     private final OrderState state;
     private final LeaderTimeout timeout;
-    private final LeaderChange leaderChange;
     private final Fetching fetching;
     private final FailureDetector detector;
     private boolean mayRejoin;
 
-    Timers(
-            OrderState state,
-            LeaderTimeout timeout,
-            LeaderChange leaderChange,
-            Fetching fetching,
-            FailureDetector detector) {
+    Timers(OrderState state, LeaderTimeout timeout, Fetching fetching, FailureDetector detector) {
         this.state = state;
         this.timeout = timeout;
-        this.leaderChange = leaderChange;
         this.fetching = fetching;
         this.detector = detector;
         this.forwarding = new Forwarding(state, timeout);
@@ -37,12 +30,7 @@ final class Timers {
         if (isLeaderLate()) {
             state.pool.forgetSpent(state.validation); // nobody is to blame where there is nothing left to do
         }
-        if (state.settings.hasFastFailover()) {
-            detector.tick(isLeaderLate());
-        } else if (isLeaderLate()) {
-            timeout.backOff();
-            leaderChange.suspectLeader();
-        }
+        detector.tick(isLeaderLate());
         forwarding.tick();
         if (state.nowMicros >= timeout.tellAtMicros(isBusy(state.waitingSinceMicros()))) {
             timeout.told(state.nowMicros);

@@ -138,8 +138,7 @@ final class ExecutionStage {
      * installed. So it needs no newer state, unless they report one again later.
      */
     void behind(Certificate checkpoint) {
-        if (!parts.order().hasFastFailover()
-                || (!transfer.isDownloading() && clock.nowMicros() >= nextTransferMicros)) {
+        if (!transfer.isDownloading() && clock.nowMicros() >= nextTransferMicros) {
             need(checkpoint);
         }
     }

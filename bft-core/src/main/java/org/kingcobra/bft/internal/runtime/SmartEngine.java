@@ -51,17 +51,12 @@ final class SmartEngine implements OrderingEngine {
     /** The protocol's settings for a group with these options. */
     static OrderSettings settings(EngineSettings settings, HostRules rules) {
         OrderSettings usual = OrderSettings.DEFAULT;
-        return new OrderSettings(
-                        rules.window(),
-                        rules.checkpointInterval(),
-                        settings.batchEnvelopesMax(),
-                        settings.envelopeBytesMax(),
-                        usual.pendingEnvelopesMax(),
+        return usual.withWindow(rules.window(), rules.checkpointInterval())
+                .withBatchesUpTo(settings.batchEnvelopesMax(), settings.envelopeBytesMax())
+                .withTimersMicros(
                         TimeUnit.MILLISECONDS.toMicros(settings.leaderTimeoutMillis()),
                         usual.statusMicros(),
-                        usual.idleStatusMicros())
-                .with(OrderSettings.Shortcuts.USUAL)
-                .withFastFailover();
+                        usual.idleStatusMicros());
     }
 
     /** A group in a folder keeps the rules of its first start. */

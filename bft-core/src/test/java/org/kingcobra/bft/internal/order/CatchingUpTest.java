@@ -94,8 +94,9 @@ class CatchingUpTest {
         for (long sequence = 5; sequence <= 12; sequence++) {
             scene.decides(sequence, Scene.batch("of " + sequence));
         }
+        assertEquals(List.of(), given(scene.hear(3, status(0, true, 0, 0, 0))), "its next decision is gone");
         assertEquals(
-                List.of(5L, 6L, 7L, 8L, 9L, 10L), given(scene.hear(3, status(0, true, 0, 0, 0))), "of a log of ten");
+                List.of(5L, 6L, 7L, 8L, 9L, 10L), given(scene.hear(0, status(0, true, 0, 4, 0))), "of a log of ten");
         assertEquals(List.of(5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L), given(scene.hear(2, status(0, true, 0, 4, 4))));
     }
 
@@ -125,7 +126,7 @@ class CatchingUpTest {
     void whoSeesAQuorumOfVotesAsksForTheBatchAndHelpsOthersToIt() {
         Scene scene = Scene.of(1);
         for (int from : new int[] {0, 2, 3}) {
-            assertEquals(List.of(), said(scene.hear(from, cast(from, SignedKind.ACCEPT, 0, 1, ONE))));
+            assertEquals(List.of(), said(scene.hearAndWait(from, cast(from, SignedKind.ACCEPT, 0, 1, ONE))));
         }
         assertEquals(List.of("Status", "FetchBatch >0", "FetchBatch >2", "FetchBatch >3"), said(scene.tickAt(200)));
         assertEquals(List.of(), said(scene.hear(3, new Message.FetchBatch(1, ONE.digest()))));
@@ -142,7 +143,7 @@ class CatchingUpTest {
         for (int from : new int[] {0, 2, 3}) {
             scene.hear(from, cast(from, SignedKind.WRITE, 0, 1, ONE));
         }
-        assertTrue(said(scene.tickAt(200)).contains("FetchBatch >2"));
+        assertTrue(said(scene.waitUntil(200)).contains("FetchBatch >2"));
         assertEquals(List.of("ACCEPT 0.1"), said(scene.hear(2, new Message.FoundBatch(1, ONE))));
     }
 
@@ -203,8 +204,8 @@ class CatchingUpTest {
         scene.hear(2, cast(2, SignedKind.WRITE, 0, 11, ONE));
         scene.hear(2, cast(2, SignedKind.WRITE, 1, 1, ONE));
         Vote elsewhere = vote(3, SignedKind.WRITE, new Slot(1, 0, 1), ONE.digest());
-        assertEquals(List.of(), said(scene.hear(3, new Message.VoteMessage(elsewhere))));
-        assertEquals(List.of("ACCEPT 0.1"), said(scene.hear(3, cast(3, SignedKind.WRITE, 0, 1, ONE))));
+        assertEquals(List.of(), said(scene.hearAndWait(3, new Message.VoteMessage(elsewhere))));
+        assertEquals(List.of("ACCEPT 0.1"), said(scene.hearAndWait(3, cast(3, SignedKind.WRITE, 0, 1, ONE))));
     }
 
     @Test
@@ -350,7 +351,7 @@ class CatchingUpTest {
         scene.hear(0, propose(0, 2, ONE));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 2, ONE));
         assertEquals(Optional.of(new ReadMark(0, 0, 0)), scene.replica.readMark());
-        scene.hear(2, cast(2, SignedKind.WRITE, 0, 2, ONE));
+        scene.hearAndWait(2, cast(2, SignedKind.WRITE, 0, 2, ONE));
         assertEquals(Optional.of(new ReadMark(0, 2, 0)), scene.replica.readMark());
         scene.goesTo(1, STATE);
         scene.hear(0, propose(0, 3, TWO));

@@ -13,7 +13,11 @@ import org.kingcobra.bft.model.Digest;
 
 /** Envelopes that nobody orders, each under a key of its own, must not keep a client's request out. */
 class CrowdedPoolTest {
-    private static final OrderSettings SETTINGS = new OrderSettings(2, 4, 3, 100, 1_024, 1_000, 100, 200);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(2, 4)
+            .withBatchesUpTo(3, 100)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(1_000, 100, 200);
 
     private static OrderingReplica replica(int seat) {
         Validation manyClients = new Scene.Trust() {
@@ -46,7 +50,7 @@ class CrowdedPoolTest {
 
         assertEquals(
                 Admission.Outcome.TAKEN, follower.submit(envelope("request"), 2).outcome());
-        assertTrue(Scene.said(follower.step(new Event.Tick(), 1_002)).contains("STOP 1.0"));
+        assertTrue(Scene.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
     }
 
     @Test

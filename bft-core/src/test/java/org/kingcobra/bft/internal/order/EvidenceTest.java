@@ -59,7 +59,8 @@ class EvidenceTest {
         Scene scene = Scene.of(1);
         scene.hear(0, Scene.propose(0, 1, ONE));
         scene.hear(0, Scene.cast(0, SignedKind.WRITE, 0, 1, ONE));
-        assertEquals(List.of("ACCEPT 0.1"), Scene.said(scene.hear(2, Scene.cast(2, SignedKind.WRITE, 0, 1, ONE))));
+        assertEquals(
+                List.of("ACCEPT 0.1"), Scene.said(scene.hearAndWait(2, Scene.cast(2, SignedKind.WRITE, 0, 1, ONE))));
         return scene;
     }
 

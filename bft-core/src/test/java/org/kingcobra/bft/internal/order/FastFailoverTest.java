@@ -19,7 +19,7 @@ import org.kingcobra.bft.model.Digest;
 /** Single rules of fast failover. The simulator's FailoverTest measures whole groups. */
 class FastFailoverTest {
     private static Scene replica(int seat) {
-        return new Scene(seat, Incarnation.first(4), Scene.SETTINGS.withFastFailover());
+        return new Scene(seat, Incarnation.first(4), Scene.SETTINGS);
     }
 
     @Test
@@ -127,7 +127,13 @@ class FastFailoverTest {
     @Test
     void aDonorRetainsDecisionsForALaggardWithinItsLimitOnly() {
         Scene scene = new Scene(
-                1, Incarnation.first(4), new OrderSettings(2, 4, 3, 4_500, 5, 1_000, 100, 200).withFastFailover());
+                1,
+                Incarnation.first(4),
+                OrderSettings.DEFAULT
+                        .withWindow(2, 4)
+                        .withBatchesUpTo(3, 4_500)
+                        .withPendingEnvelopesMax(5)
+                        .withTimersMicros(1_000, 100, 200));
         assertEquals(0, decisionsAfterCheckpoint(scene, 4, 0));
         assertEquals(4, decisionsAfterCheckpoint(scene, 8, 4));
         assertEquals(8, decisionsAfterCheckpoint(scene, 12, 4));

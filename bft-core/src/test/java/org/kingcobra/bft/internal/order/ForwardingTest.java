@@ -18,9 +18,10 @@ import org.kingcobra.bft.model.Digest;
 /** Envelopes that a leader passes over, while it serves others. An envelope's first character names its client. */
 class ForwardingTest {
     private static final int TIMEOUT_MILLIS = 1_000;
-    private static final OrderSettings SETTINGS = new OrderSettings(
-                    8, 1 << 20, 400, 1 << 25, 1 << 16, 1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000)
-            .withFastFailover();
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(8, 1 << 20)
+            .withBatchesUpTo(400, 1 << 25)
+            .withTimersMicros(1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000);
 
     private final Scene follower = scene(2);
     /** When an envelope of client 1 was forwarded. */

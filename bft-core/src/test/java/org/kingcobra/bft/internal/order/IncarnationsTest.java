@@ -80,14 +80,15 @@ class IncarnationsTest {
         Scene scene = Scene.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
         assertEquals(List.of(), said(scene.hear(0, propose(0, 1, TWO))));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
-        assertEquals(List.of("ACCEPT 0.1"), said(scene.hear(2, cast(2, SignedKind.WRITE, 0, 1, ONE))));
+        assertEquals(List.of("ACCEPT 0.1"), said(scene.hearAndWait(2, cast(2, SignedKind.WRITE, 0, 1, ONE))));
     }
 
     @Test
     void whatWasVotedOnBeforeTheRestartIsWaitedFor() {
         Scene scene = Scene.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
-        assertFalse(said(scene.tickAt(1)).contains("STOP 1.0"));
-        assertTrue(said(scene.tickAt(1_001)).contains("STOP 1.0"));
+        assertFalse(said(scene.tickAt(1)).contains("Suspect"));
+        assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
+        assertTrue(said(scene.waitUntil(1_001)).contains("Suspect"));
     }
 
     @Test
@@ -160,8 +161,9 @@ class IncarnationsTest {
         Scene scene = Scene.of(1);
         scene.decides(1, ONE);
         scene.happens(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
-        assertFalse(said(scene.tickAt(1_000)).contains("STOP 1.0"));
-        assertTrue(said(scene.tickAt(1_001)).contains("STOP 1.0"));
+
+        assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
+        assertTrue(said(scene.waitUntil(1_001)).contains("Suspect"));
     }
 
     @Test
@@ -187,7 +189,11 @@ class IncarnationsTest {
     /** A batch holds one clock reading of each replica, so they would hold up everybody else's. */
     @Test
     void ofAReplicasOwnEnvelopesFewWait() {
-        OrderSettings settings = new OrderSettings(2, 4, 3, 100, 100, 1_000, 100, 200);
+        OrderSettings settings = OrderSettings.DEFAULT
+                .withWindow(2, 4)
+                .withBatchesUpTo(3, 100)
+                .withPendingEnvelopesMax(100)
+                .withTimersMicros(1_000, 100, 200);
         OrderingReplica replica = new OrderingReplica(
                 new Replica(Scene.MEMBERSHIP, 1, Scene.KEYS.get(1)), settings, new Scene.Trust(), Incarnation.first(4));
         for (int i = 0; i < 50; i++) {
@@ -304,7 +310,7 @@ class IncarnationsTest {
         Scene scene = Scene.of(1, remembering(new LogRecord.Led(new Slot(1, 0, 0))));
         assertEquals(List.of(), said(scene.tickAt(1)), "another leads here");
         Event given = new Event.Restored(Scene.checkpoint(4, STATE), GENESIS.replaced(3, NONCE, 3), Optional.empty());
-        assertEquals(List.of("STOP 1.0"), said(scene.happens(given)));
+        assertEquals(List.of("Status", "STOP 1.0"), said(scene.happens(given)));
     }
 
     @Test

@@ -41,9 +41,11 @@ class LeaderChangeTest {
     void whoWaitsTooLongAsksForAnotherLeaderAndSaysSoAgain() {
         Scene scene = Scene.of(2);
         scene.submit("operation");
-        assertEquals(501, Math.max(101, scene.replica.nextWakeMicros()) + 400, "tells that it is busy first");
-        assertFalse(said(scene.tickAt(1_000)).contains("STOP 1.0"));
-        assertTrue(said(scene.tickAt(1_001)).contains("STOP 1.0"));
+        assertTrue(said(scene.waitUntil(101)).contains("Status"), "tells that it is busy first");
+        assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
+        List<String> late = said(scene.waitUntil(1_001));
+        assertTrue(late.contains("Suspect") && !late.contains("STOP 1.0"), late::toString);
+        assertTrue(said(scene.peersSuspect(1, 3)).contains("STOP 1.0"));
         assertFalse(said(scene.tickAt(9_001)).contains("STOP 1.0"), "once is enough");
         assertTrue(scene.replica.toString().contains("regency 0, stopped 1, executed 0, stable 0, waiting 1"));
         scene.now = 9_100;
@@ -54,9 +56,10 @@ class LeaderChangeTest {
     void anEnvelopeIsForwardedToTheLeaderHalfWay() {
         Scene scene = Scene.of(2);
         scene.submit("operation");
-        assertFalse(said(scene.tickAt(500)).contains("Forward >0"));
-        assertTrue(said(scene.tickAt(501)).contains("Forward >0"));
-        assertFalse(said(scene.tickAt(601)).contains("Forward >0"));
+        assertTrue(said(scene.waitUntil(100)).contains("Forward >0"), "an idle leader has skipped it");
+        assertFalse(said(scene.waitUntil(500)).contains("Forward >0"));
+        assertTrue(said(scene.waitUntil(501)).contains("Forward >0"));
+        assertFalse(said(scene.waitUntil(601)).contains("Forward >0"));
         Scene leader = Scene.of(0);
         leader.submit("operation");
         assertFalse(said(leader.tickAt(501)).toString().contains("Forward"));
@@ -67,20 +70,21 @@ class LeaderChangeTest {
     void whoVotesNoMoreForwardsAllTheSame() {
         Scene scene = Scene.of(2);
         scene.submit("operation");
-        scene.tickAt(1_001);
+        scene.waitUntil(1_001);
+        assertTrue(said(scene.peersSuspect(1, 3)).contains("STOP 1.0"));
         scene.submit("later operation");
-        assertFalse(said(scene.tickAt(1_500)).contains("Forward >0"));
-        assertTrue(scene.replica.nextWakeMicros() <= 2_001);
-        assertTrue(said(scene.tickAt(2_001)).contains("Forward >0"));
+
+        assertFalse(said(scene.waitUntil(1_002)).contains("Forward >0"));
+        assertTrue(said(scene.waitUntil(1_501)).contains("Forward >0"));
     }
 
     @Test
     void nobodyIsSuspectedForWhatThereIsNothingLeftToDoFor() {
         Scene scene = Scene.of(2);
         scene.submit("spent operation");
-        assertFalse(said(scene.tickAt(1_001)).toString().contains("STOP"));
+        assertFalse(said(scene.waitUntil(1_001)).contains("Suspect"));
         scene.submit("operation");
-        assertTrue(said(scene.tickAt(2_002)).toString().contains("STOP"));
+        assertTrue(said(scene.waitUntil(2_002)).contains("Suspect"));
     }
 
     @Test
@@ -141,8 +145,9 @@ class LeaderChangeTest {
         scene.hear(3, stop(3, 1));
         scene.hear(0, stop(0, 1));
         assertTrue(scene.replica.nextWakeMicros() <= 1_001);
-        assertFalse(said(scene.tickAt(1_000)).contains("STOP 2.0"));
-        assertTrue(said(scene.tickAt(1_001)).contains("STOP 2.0"));
+        assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
+        assertTrue(said(scene.waitUntil(1_001)).contains("Suspect"));
+        assertTrue(said(scene.peersSuspect(0, 3)).contains("STOP 2.0"));
     }
 
     private static Scene newLeader() {
@@ -195,7 +200,7 @@ class LeaderChangeTest {
         assertEquals(List.of("WRITE 1.1"), said(scene.hear(1, sync(1, locked(lock)))));
         assertTrue(said(scene.hear(1, propose(1, 1, TWO))).isEmpty(), "the leader has no say there");
         scene.hear(0, cast(0, SignedKind.WRITE, 1, 1, ONE));
-        assertEquals(List.of("ACCEPT 1.1"), said(scene.hear(3, cast(3, SignedKind.WRITE, 1, 1, ONE))));
+        assertEquals(List.of("ACCEPT 1.1"), said(scene.hearAndWait(3, cast(3, SignedKind.WRITE, 1, 1, ONE))));
         assertEquals(List.of("WRITE 1.2"), said(scene.hear(1, propose(1, 2, TWO))), "behind the choice it has");
     }
 
@@ -203,7 +208,9 @@ class LeaderChangeTest {
     void theBatchOfAChoiceIsFetchedFromWhoSignedIt() {
         Scene scene = Scene.of(2);
         Certificate lock = certificate(SignedKind.WRITE, new Slot(0, 0, 1), ONE.digest(), 0, 1, 3);
-        assertEquals(List.of(), said(scene.hear(1, sync(1, locked(lock)))));
+        assertEquals(
+                List.of("FetchBatch >0", "FetchBatch >1", "FetchBatch >3"), said(scene.hear(1, sync(1, locked(lock)))));
+
         List<String> asked = said(scene.tickAt(200));
         assertEquals(List.of("Status", "FetchBatch >0", "FetchBatch >1", "FetchBatch >3"), asked);
         assertEquals(List.of(), said(scene.hear(3, new Message.FoundBatch(1, TWO))));
@@ -215,7 +222,8 @@ class LeaderChangeTest {
     void aGapInTheChoiceIsTheEmptyBatch() {
         Scene scene = Scene.of(2);
         Certificate second = certificate(SignedKind.WRITE, 0, 2, ONE);
-        assertEquals(List.of("WRITE 1.1"), said(scene.hear(1, sync(1, locked(second)))));
+        assertEquals(
+                List.of("WRITE 1.1", "FetchBatch >0", "FetchBatch >3"), said(scene.hear(1, sync(1, locked(second)))));
     }
 
     @Test
@@ -334,7 +342,7 @@ class LeaderChangeTest {
         Scene scene = Scene.of(2);
         scene.hear(0, propose(0, 1, ONE));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
-        scene.hear(3, cast(3, SignedKind.WRITE, 0, 1, ONE));
+        scene.hearAndWait(3, cast(3, SignedKind.WRITE, 0, 1, ONE));
         scene.decides(2, TWO);
         scene.hear(3, stop(3, 1));
         StopDataBody shown = shown(scene.hear(0, stop(0, 1)));

@@ -10,14 +10,62 @@ import org.junit.jupiter.api.function.Executable;
 class OrderSettingsTest {
     @Test
     void whatCannotWorkIsRefusedByName() {
-        refuses("window", () -> new OrderSettings(0, 4, 1, 1, 1, 1, 1, 1));
-        refuses("checkpoint interval", () -> new OrderSettings(3, 2, 1, 1, 1, 1, 1, 1));
-        refuses("envelope", () -> new OrderSettings(1, 1, 0, 1, 1, 1, 1, 1));
-        refuses("byte", () -> new OrderSettings(1, 1, 1, 0, 1, 1, 1, 1));
-        refuses("room", () -> new OrderSettings(1, 1, 1, 1, 0, 1, 1, 1));
-        refuses("leader timeout", () -> new OrderSettings(1, 1, 1, 1, 1, 0, 1, 1));
-        refuses("status period", () -> new OrderSettings(1, 1, 1, 1, 1, 1, 0, 1));
-        refuses("idle status period", () -> new OrderSettings(1, 1, 1, 1, 1, 1, 2, 1));
+        refuses(
+                "window",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(0, 4)
+                        .withBatchesUpTo(1, 1)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(1, 1, 1));
+        refuses(
+                "checkpoint interval",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(3, 2)
+                        .withBatchesUpTo(1, 1)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(1, 1, 1));
+        refuses(
+                "envelope",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(1, 1)
+                        .withBatchesUpTo(0, 1)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(1, 1, 1));
+        refuses(
+                "byte",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(1, 1)
+                        .withBatchesUpTo(1, 0)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(1, 1, 1));
+        refuses(
+                "room",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(1, 1)
+                        .withBatchesUpTo(1, 1)
+                        .withPendingEnvelopesMax(0)
+                        .withTimersMicros(1, 1, 1));
+        refuses(
+                "leader timeout",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(1, 1)
+                        .withBatchesUpTo(1, 1)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(0, 1, 1));
+        refuses(
+                "status period",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(1, 1)
+                        .withBatchesUpTo(1, 1)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(1, 0, 1));
+        refuses(
+                "idle status period",
+                () -> OrderSettings.DEFAULT
+                        .withWindow(1, 1)
+                        .withBatchesUpTo(1, 1)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(1, 2, 1));
     }
 
     private static void refuses(String named, Executable made) {
@@ -27,6 +75,13 @@ class OrderSettingsTest {
 
     @Test
     void theLeastThatWorksIsTaken() {
-        assertEquals(3, new OrderSettings(1, 1, 1, 1, 1, 1, 1, 1).logLength());
+        assertEquals(
+                3,
+                OrderSettings.DEFAULT
+                        .withWindow(1, 1)
+                        .withBatchesUpTo(1, 1)
+                        .withPendingEnvelopesMax(1)
+                        .withTimersMicros(1, 1, 1)
+                        .logLength());
     }
 }

@@ -35,8 +35,10 @@ class OrderingReplicaProperties {
     void aValidProposalIsWrittenThenAcceptedThenDelivered() {
         assertEquals(List.of("WRITE"), votes(propose(ONE)));
         hear(0, cast(0, SignedKind.WRITE, ONE));
-        assertEquals(List.of("ACCEPT"), votes(hear(2, cast(2, SignedKind.WRITE, ONE))));
+        assertEquals(List.of(), votes(hear(2, cast(2, SignedKind.WRITE, ONE))), "it waits for the last vote");
+        assertEquals(List.of("ACCEPT"), votes(hear(3, cast(3, SignedKind.WRITE, ONE))));
         hear(0, cast(0, SignedKind.ACCEPT, ONE));
+        hear(2, cast(2, SignedKind.ACCEPT, ONE));
         List<Effect> last = hear(3, cast(3, SignedKind.ACCEPT, ONE));
         assertTrue(last.stream()
                 .anyMatch(effect -> effect instanceof Effect.Deliver deliver

@@ -12,8 +12,11 @@ import org.kingcobra.bft.model.Digest;
 
 class PendingPoolTest {
     private static final int ROOM = 8;
-    private static final OrderSettings SETTINGS =
-            new OrderSettings(1, 1, 64, 1 << 20, ROOM, 1_000_000, 500_000, 5_000_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(1, 1)
+            .withBatchesUpTo(64, 1 << 20)
+            .withPendingEnvelopesMax(ROOM)
+            .withTimersMicros(1_000_000, 500_000, 5_000_000);
     private static final ClientId FLOODING = client(1);
     private static final ClientId MODEST = client(2);
 
@@ -33,7 +36,10 @@ class PendingPoolTest {
 
     @Test
     void clientsTakeTurnsHoweverMuchOneOfThemWants() {
-        OrderSettings pairs = new OrderSettings(1, 1, 2, 1 << 20, 1 << 16, 1_000_000, 500_000, 5_000_000);
+        OrderSettings pairs = OrderSettings.DEFAULT
+                .withWindow(1, 1)
+                .withBatchesUpTo(2, 1 << 20)
+                .withTimersMicros(1_000_000, 500_000, 5_000_000);
         PendingPool fair = new PendingPool(pairs, 0, 4);
         for (int i = 0; i < 5; i++) {
             add(fair, direct(FLOODING), envelope(Integer.toString(i)), i);
@@ -55,7 +61,10 @@ class PendingPoolTest {
     /** Keys cost nothing. */
     @Test
     void anEndlessRowOfNewClientsKeepsNobodyWaitingForItsSecondTurnForEver() {
-        OrderSettings pairs = new OrderSettings(1, 1, 2, 1 << 20, 1 << 16, 1_000_000, 500_000, 5_000_000);
+        OrderSettings pairs = OrderSettings.DEFAULT
+                .withWindow(1, 1)
+                .withBatchesUpTo(2, 1 << 20)
+                .withTimersMicros(1_000_000, 500_000, 5_000_000);
         PendingPool fair = new PendingPool(pairs, 0, 4);
         for (int i = 0; i < 5; i++) {
             add(fair, direct(MODEST), envelope("modest " + i), i);
@@ -110,7 +119,10 @@ class PendingPoolTest {
 
     @Test
     void largeEnvelopesTakeThePlacesOfMany() {
-        OrderSettings wide = new OrderSettings(1, 1, 64, 1 << 20, 1 << 16, 1_000_000, 500_000, 5_000_000);
+        OrderSettings wide = OrderSettings.DEFAULT
+                .withWindow(1, 1)
+                .withBatchesUpTo(64, 1 << 20)
+                .withTimersMicros(1_000_000, 500_000, 5_000_000);
         PendingPool roomy = new PendingPool(wide, 0, 4);
         for (int i = 0; i < 100; i++) {
             ByteString large = envelope(Integer.toString(i)).concat(ByteString.copyFrom(new byte[4 << 20]));

@@ -25,7 +25,7 @@ class ReconfiguredReplicaTest {
     private static final Identity NEW = Identities.wellKnown("newcomer");
 
     private static Scene reconfigured(boolean votes) {
-        Scene scene = new Scene(1, Incarnation.first(4), Scene.SETTINGS.with(OrderSettings.Shortcuts.USUAL));
+        Scene scene = new Scene(1, Incarnation.first(4), Scene.SETTINGS);
         ConfigurationChain chain = Scene.MEMBERSHIP.chain();
         scene.replica.learn(chain.trusting(List.of(
                 ChainLink.unsigned(chain.newest().with(4, new SeatHolder(NEW.id(), "", votes))))));
@@ -61,11 +61,8 @@ class ReconfiguredReplicaTest {
         assertEquals(Optional.of(Refusal.INVALID_SIGNATURE), scene.replica.refusal());
     }
 
-    private static Scene withFastFailover() {
-        return new Scene(
-                1,
-                Incarnation.first(4),
-                Scene.SETTINGS.with(OrderSettings.Shortcuts.USUAL).withFastFailover());
+    private static Scene follower() {
+        return new Scene(1, Incarnation.first(4), Scene.SETTINGS);
     }
 
     private static void learn(Scene scene, UnaryOperator<Configuration> change) {
@@ -77,7 +74,7 @@ class ReconfiguredReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSeatThatIsBeingRemovedSuspectsUnlessItsLinkHasAnotherKey(boolean wasReplaced) {
-        Scene scene = withFastFailover();
+        Scene scene = follower();
         if (wasReplaced) {
             learn(scene, now -> now.with(3, new SeatHolder(NEW.id(), "", true)));
         }
@@ -91,7 +88,7 @@ class ReconfiguredReplicaTest {
     /** Seat 2 is the one faulty voter of configuration 1, and signs with a wrong key. */
     @Test
     void anEarlyVoteOfAReplacedKeyDoesNotCountForItsSuccessor() {
-        Scene scene = withFastFailover();
+        Scene scene = follower();
         Slot slot = new Slot(ID, 0, 3);
         Digest empty = Batch.EMPTY.digest();
         scene.hear(3, new Message.VoteMessage(Scene.vote(3, SignedKind.WRITE, slot, empty)));

@@ -31,8 +31,10 @@ class RefusalTest {
                         new Message.Propose(propose(0, 1, ONE).vote(), TWO)),
                 Arguments.of(Refusal.NOT_THE_LEADER, new Message.Propose(vote(2, PROPOSE, 0, 1, ONE), ONE)),
                 Arguments.of(
-                        Refusal.INVALID_SIGNATURE,
-                        new Message.VoteMessage(new Vote(WRITE, write.slot(), TWO.digest(), 2, write.signature()))),
+                        Refusal
+                                .INVALID_SIGNATURE, // A relayed vote is verified at once, unlike one from its signer's
+                                                    // link.
+                        new Message.VoteMessage(new Vote(WRITE, write.slot(), TWO.digest(), 3, write.signature()))),
                 Arguments.of(
                         Refusal.INVALID_PROOF,
                         new Message.Decided(Scene.certificate(ACCEPT, write.slot(), ONE.digest(), 0, 2), ONE)));

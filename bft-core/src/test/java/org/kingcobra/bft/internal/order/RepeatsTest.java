@@ -21,6 +21,7 @@ class RepeatsTest {
         scene.hear(0, propose(0, 1, ONE));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
         scene.hear(2, cast(2, SignedKind.WRITE, 0, 1, ONE));
+        scene.hear(3, cast(3, SignedKind.WRITE, 0, 1, ONE));
         List<String> all = List.of("PROPOSE 0.1 >3", "WRITE 0.1 >3", "ACCEPT 0.1 >3");
         assertEquals(List.of(), said(scene.hear(3, status(0, true, 0, 0, 0))), "they are under way");
         scene.now = 51;

@@ -20,8 +20,11 @@ import org.kingcobra.bft.model.Identity;
 
 /** What binds replica 1 of 4 when it starts again with what it has written down. */
 class RestartedReplicaTest {
-    private static final OrderSettings SETTINGS =
-            new OrderSettings(1, 1, 16, 1 << 20, 1_024, 500_000, 100_000, 1_000_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(1, 1)
+            .withBatchesUpTo(16, 1 << 20)
+            .withPendingEnvelopesMax(1_024)
+            .withTimersMicros(500_000, 100_000, 1_000_000);
     private static final int ME = 1;
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
             .mapToObj(seat -> Identities.wellKnown("replica " + seat))
@@ -107,8 +110,7 @@ class RestartedReplicaTest {
         replica = started(written);
         assertFalse(votes(propose(0)));
         assertFalse(votes(propose(2)), "its SYNC is to be seen again first");
-        hear(2, sync(2));
-        assertTrue(votes(propose(2)));
+        assertTrue(votes(hear(2, sync(2))), "it has kept the early proposal");
         replica = started(List.of());
         assertTrue(votes(propose(0)), "nothing else keeps it from voting");
     }
@@ -126,7 +128,8 @@ class RestartedReplicaTest {
     void whoAcceptedOneValueBeforeARestartAcceptsNoOtherInTheRegency() {
         propose(0);
         hear(0, new Message.VoteMessage(write(0, ONE)));
-        List<LogRecord> written = records(hear(2, new Message.VoteMessage(write(2, ONE))));
+        hear(2, new Message.VoteMessage(write(2, ONE)));
+        List<LogRecord> written = records(hear(3, new Message.VoteMessage(write(3, ONE))));
         assertEquals(1, written.size(), "its ACCEPT");
         replica = started(written);
         assertFalse(hasAccepted(TWO));

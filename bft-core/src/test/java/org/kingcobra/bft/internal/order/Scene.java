@@ -14,7 +14,16 @@ import org.kingcobra.bft.model.Identity;
 
 /** Four replicas' keys, and one of the replicas, which is told by hand what the others say. */
 final class Scene {
-    static final OrderSettings SETTINGS = new OrderSettings(2, 4, 3, 100, 5, 1_000, 100, 200);
+    /** A thousandth of the leader timeout, as in production. */
+    private static final long LAST_VOTE_WAIT_MICROS = 1;
+
+    static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(2, 4)
+            .withBatchesUpTo(3, 100)
+            .withPendingEnvelopesMax(5)
+            .withTimersMicros(1_000, 100, 200)
+            .with(new OrderSettings.Shortcuts(
+                    LAST_VOTE_WAIT_MICROS, OrderSettings.Shortcuts.USUAL.inlineBytesMax(), true));
     static final List<Identity> KEYS = IntStream.range(0, 4)
             .mapToObj(seat -> Identities.wellKnown("replica " + seat))
             .toList();
@@ -130,6 +139,36 @@ final class Scene {
 
     List<Effect> hear(int from, Message message) {
         return happens(new Event.Received(from, message));
+    }
+
+    /** Hears the vote that makes a bare quorum. The last vote stays away, so the replica verifies them after its wait. */
+    List<Effect> hearAndWait(int from, Message vote) {
+        List<Effect> effects = new ArrayList<>(hear(from, vote));
+        effects.addAll(tickAt(now + LAST_VOTE_WAIT_MICROS));
+        return effects;
+    }
+
+    /** Two peers suspect the leader, so that this replica's own suspicion makes a quorum. */
+    List<Effect> peersSuspect(int first, int second) {
+        Message suspect = new Message.Suspect(
+                replica.regency().membership(), replica.regency().regency());
+        List<Effect> effects = new ArrayList<>(hear(first, suspect));
+        effects.addAll(hear(second, suspect));
+        return effects;
+    }
+
+    /** Lets time pass with a leader that answers every PING, so that only the leader timeout can end its regency. */
+    List<Effect> waitUntil(long micros) {
+        List<Effect> effects = new ArrayList<>();
+        while (now < micros) {
+            List<Effect> next = tickAt(Math.min(micros, Math.max(now + 1, replica.nextWakeMicros())));
+            effects.addAll(next);
+            if (said(next).toString().contains("Ping")) {
+                effects.addAll(
+                        hear(replica.membership().leader(replica.regency().regency()), new Message.Pong()));
+            }
+        }
+        return effects;
     }
 
     List<Effect> tickAt(long micros) {

@@ -26,7 +26,11 @@ import org.junit.jupiter.api.Test;
 /** The savings of docs/PROTOCOL.md, section 2, and that a faulty replica gains nothing by them. */
 class ShortcutsTest {
     private static final long WAIT_MICROS = 10;
-    private static final OrderSettings SETTINGS = new OrderSettings(8, 32, 3, 100, 64, 1_000, 100, 200)
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(8, 32)
+            .withBatchesUpTo(3, 100)
+            .withPendingEnvelopesMax(64)
+            .withTimersMicros(1_000, 100, 200)
             .with(new OrderSettings.Shortcuts(WAIT_MICROS, 3, true));
 
     private final Scene leader = new Scene(0, Incarnation.first(4), SETTINGS);

@@ -42,7 +42,11 @@ import org.kingcobra.bft.state.ReplicatedCell;
 
 /** Replicas on a work bench: messages arrive in order, disks are synced when nothing else is to be done, faults are made by hand. */
 final class Bench {
-    static final OrderSettings SETTINGS = new OrderSettings(2, 4, 4, 1 << 16, 64, 500_000, 50_000, 200_000);
+    static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(2, 4)
+            .withBatchesUpTo(4, 1 << 16)
+            .withPendingEnvelopesMax(64)
+            .withTimersMicros(500_000, 50_000, 200_000);
     private static final TransferSettings TRANSFER = new TransferSettings(64, 100_000, 2);
     private static final int SEGMENT_BYTES = 1_000;
     private static final int TAG = Mount.FIRST_TAG;
@@ -128,7 +132,7 @@ final class Bench {
             operations++;
             RequestedOperation operation = new RequestedOperation(TAG, ByteString.copyFromUtf8("more"));
             submit(new EnvelopeSigner(genesis.groupId(), client).sign(operations, operations, List.of(operation)));
-            settle();
+            settleWithLastVoteWaits();
         }
     }
 
@@ -153,6 +157,15 @@ final class Bench {
             if (!seat.isCutOff) {
                 todo.add(() -> seat.node.ifPresent(node -> node.submit(envelope, nowMicros)));
             }
+        }
+    }
+
+    /** As {@link #settle}, where a replica is absent: the others wait for its vote in each of the two phases. */
+    void settleWithLastVoteWaits() {
+        settle();
+        for (int phase = 0; phase < 2; phase++) {
+            nowMicros += settings.shortcuts().lastVoteWaitMicros();
+            settle();
         }
     }
 

@@ -22,7 +22,11 @@ import org.kingcobra.bft.model.Identity;
 @Tag("full")
 class OverloadTest {
     /** Two batches of four under way, and 30 ms from a proposal to its decision: some 260 envelopes a second. */
-    private static final OrderSettings SLOW = new OrderSettings(2, 4, 4, 1 << 16, 1 << 12, 500_000, 100_000, 200_000);
+    private static final OrderSettings SLOW = OrderSettings.DEFAULT
+            .withWindow(2, 4)
+            .withBatchesUpTo(4, 1 << 16)
+            .withPendingEnvelopesMax(1 << 12)
+            .withTimersMicros(500_000, 100_000, 200_000);
 
     private static final long MESSAGE_MICROS = 10_000;
     private static final int CLIENTS = 100;

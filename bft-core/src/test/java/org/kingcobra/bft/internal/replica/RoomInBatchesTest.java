@@ -22,7 +22,11 @@ import org.kingcobra.bft.model.Limits;
 /** Clients whose operations find no room behind the long answers to others. */
 @Tag("full")
 class RoomInBatchesTest {
-    private static final OrderSettings SETTINGS = new OrderSettings(2, 64, 64, 1 << 16, 64, 500_000, 50_000, 200_000);
+    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
+            .withWindow(2, 64)
+            .withBatchesUpTo(64, 1 << 16)
+            .withPendingEnvelopesMax(64)
+            .withTimersMicros(500_000, 50_000, 200_000);
     /** So many of these answers leave no room for another. */
     private static final int FULL = Limits.BATCH_ANSWER_BYTES_MAX / Limits.ENVELOPE_RESULT_BYTES_MAX;
 
@@ -42,6 +46,16 @@ class RoomInBatchesTest {
         }
     }
 
+    /** The faulty leader shows signs of life, so that only the leader timeout can end its regency. */
+    private void answerPingsFor(long micros) {
+        for (long until = bench.nowMicros() + micros; bench.nowMicros() < until; ) {
+            bench.pass(1);
+            for (int seat = 1; seat < 4; seat++) {
+                bench.seat(seat).node().receive(0, new Message.Pong(), bench.nowMicros());
+            }
+        }
+    }
+
     private boolean isServed(int seat) {
         return bench.seat(seat).node().host().firstFreeOperation(victim.id()) == 2;
     }
@@ -57,7 +71,7 @@ class RoomInBatchesTest {
         for (int seat = 1; seat < 4; seat++) {
             bench.seat(seat).node().receive(0, proposal, bench.nowMicros());
         }
-        bench.settle();
+        bench.settleWithLastVoteWaits();
     }
 
     @Test
@@ -66,14 +80,14 @@ class RoomInBatchesTest {
         bench.submit(asked);
         bench.settle();
         propose(1, filler(0, FULL));
-        bench.pass(SETTINGS.leaderTimeoutMicros() / 2);
+        answerPingsFor(SETTINGS.leaderTimeoutMicros() / 2);
         propose(2, filler(FULL, 2 * FULL));
         for (int seat = 1; seat < 4; seat++) {
             assertEquals(2, bench.seat(seat).sequence());
             assertEquals(1, bench.seat(seat).node().holdings().pendingEnvelopes(), "it was ordered twice, and waits");
         }
         assertTrue(!isServed(1));
-        bench.pass(SETTINGS.leaderTimeoutMicros());
+        answerPingsFor(SETTINGS.leaderTimeoutMicros());
         for (int seat = 1; seat < 4; seat++) {
             assertEquals(new Slot(0, 1, 0), bench.seat(seat).node().regency());
             assertTrue(isServed(seat), bench.seat(seat).node()::toString);
