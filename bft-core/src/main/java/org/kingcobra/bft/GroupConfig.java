@@ -148,7 +148,7 @@ public record GroupConfig(
     /** Reads a {@link #keyFile}. Throws {@link GroupStartException} if it is missing or the password is wrong. */
     public Identity identity(String name) {
         try {
-            Identity identity = KeyFiles.read(keyFile(name), password());
+            Identity identity = readKey(keyFile(name));
             passwordWarning(name).ifPresent(LOG::warn);
             return identity;
         } catch (KeyFiles.KeyFileException e) {
@@ -176,6 +176,22 @@ public record GroupConfig(
                         + " -keystore FILE', and pass it in "
                         + PASSWORD_VARIABLE)
                 : Optional.empty();
+    }
+
+    /** Where no password is set, a file of another tool may have an empty one. */
+    private static Identity readKey(Path file) throws KeyFiles.KeyFileException {
+        try {
+            return KeyFiles.read(file, password());
+        } catch (KeyFiles.KeyFileException refused) {
+            if (Arrays.equals(password(), BUILT_IN_PASSWORD.toCharArray())) {
+                try {
+                    return KeyFiles.read(file, new char[0]);
+                } catch (KeyFiles.KeyFileException e) {
+                    refused.addSuppressed(e);
+                }
+            }
+            throw refused;
+        }
     }
 
     private static char[] password() {

@@ -86,14 +86,21 @@ public final class KeyFiles {
         }
     }
 
-    /** The identity in a file, checked: its key is Ed25519 and its certificate is of that key. */
+    /**
+     * The identity in a file, checked: its key is Ed25519, and its certificate, if it has one, is of that key.
+     *
+     * @param password may be empty
+     */
     public static Identity read(Path file, char[] password) throws KeyFileException {
         KeyStore store = load(file, password);
         try {
             String alias = onlyKey(file, store);
             Key key = store.getKey(alias, password);
             Identity identity = new SigningKey(seed(file, key).toByteArray());
-            checkCertificate(file, identity, store.getCertificate(alias));
+            Certificate certificate = store.getCertificate(alias);
+            if (certificate != null) {
+                checkCertificate(file, identity, certificate);
+            }
             return identity;
         } catch (UnrecoverableKeyException e) {
             throw new KeyFileException("expected the password of the key in " + file, e);
@@ -154,6 +161,7 @@ public final class KeyFiles {
                 : new FileAttribute<?>[0];
     }
 
+    @SuppressWarnings("IllegalCatch") // The parser throws unchecked exceptions of many kinds at a damaged file.
     private static KeyStore load(Path file, char[] password) throws KeyFileException {
         try {
             long size = Files.size(file);
@@ -161,7 +169,10 @@ public final class KeyFiles {
                 throw new KeyFileException(
                         "expected a key file of at most " + FILE_BYTES_MAX + " bytes, " + file + " has " + size);
             }
-            KeyStore store = KeyStore.getInstance("PKCS12", FORMATS);
+            // Bouncy Castle derives no AES key from an empty password.
+            KeyStore store = password.length == 0
+                    ? KeyStore.getInstance("PKCS12", "SUN")
+                    : KeyStore.getInstance("PKCS12", FORMATS);
             store.load(new ByteArrayInputStream(Files.readAllBytes(file)), password);
             return store;
         } catch (IOException e) {
@@ -169,7 +180,7 @@ public final class KeyFiles {
                     ? "expected the password of " + file
                     : "expected a PKCS#12 key file at " + file + ": " + e;
             throw new KeyFileException(expected, e);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException | RuntimeException e) {
             throw new KeyFileException("expected a PKCS#12 key file at " + file + ": " + e.getMessage(), e);
         }
     }

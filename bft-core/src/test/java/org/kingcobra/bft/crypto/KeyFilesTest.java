@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
@@ -14,11 +15,18 @@ import java.security.KeyFactory;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.HexFormat;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.KeyFiles.KeyFileException;
 import org.kingcobra.bft.model.ClientId;
@@ -27,6 +35,7 @@ import org.kingcobra.bft.model.Identity;
 
 class KeyFilesTest {
     private static final char[] PASSWORD = "correct horse".toCharArray();
+    private static final String OPENSSL_KEY = "1e4d852aa88802d674fd934449cb53953c4dacb8f4793f633b78d7d243f86e0d";
     private static final SigningKey ALICE = (SigningKey) Identities.wellKnown("alice");
     private static final SigningKey BOB = (SigningKey) Identities.wellKnown("bob");
 
@@ -59,6 +68,48 @@ class KeyFilesTest {
         Certificate certificate = store.getCertificate("identity");
         certificate.verify(certificate.getPublicKey());
         assertTrue(certificate.toString().contains("CN=" + ALICE.id().abbreviated()));
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "/keys/openssl.csv", delimiter = '|')
+    void filesOfOpensslAreReadWithoutACertificateOrAPassword(String options, @Nullable String password, String content)
+            throws Exception {
+        Path file = Files.write(
+                directory.resolve("openssl.p12"), Base64.getDecoder().decode(content));
+        char[] given = Strings.nullToEmpty(password).toCharArray();
+        assertEquals(
+                OPENSSL_KEY,
+                HexFormat.of().formatHex(KeyFiles.read(file, given).id().key().toByteArray()),
+                options);
+        refused("expected the password of", () -> KeyFiles.read(file, PASSWORD));
+
+        Security.insertProviderAt(new BouncyCastleProvider(), 1);
+        try {
+            assertEquals(
+                    OPENSSL_KEY,
+                    HexFormat.of()
+                            .formatHex(KeyFiles.read(file, given).id().key().toByteArray()),
+                    options);
+        } finally {
+            Security.removeProvider(BouncyCastleProvider.PROVIDER_NAME);
+        }
+    }
+
+    @Test
+    void aChangedByteGivesARefusalOrTheSameKey() throws Exception {
+        Path file = directory.resolve("alice.p12");
+        KeyFiles.write(file, ALICE, PASSWORD);
+        byte[] whole = Files.readAllBytes(file);
+        for (int at = 0; at < 32; at++) { // The structure is parsed before its MAC is checked.
+            byte[] changed = whole.clone();
+            changed[at] ^= 1;
+            Files.write(file, changed);
+            try {
+                assertEquals(ALICE.id(), KeyFiles.read(file, PASSWORD).id());
+            } catch (KeyFileException e) {
+                assertTrue(String.valueOf(e.getMessage()).startsWith("expected"), e::toString);
+            }
+        }
     }
 
     @Test

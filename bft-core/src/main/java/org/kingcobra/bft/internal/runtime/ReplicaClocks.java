@@ -144,7 +144,7 @@ final class ReplicaClocks {
                 LongMath.saturatedSubtract(readingMicros, Math.max(knownMicros, confirmedMicros)) > JUMP_MICROS_MAX;
         isReplaying = (isWithheld || agreedMicros == 0) && newest.sequence() + 1 < loggedSequence;
         if (isReplaying) { // The rest of the log may hold a later time. The harmless report also completes open
-                           // sequences.
+            // sequences.
             return agreedMicros;
         }
         boolean isBehind = agreedMicros > 0 && readingMicros < agreedMicros - BEHIND_MICROS_MAX;

@@ -31,9 +31,8 @@ class RefusalTest {
                         new Message.Propose(propose(0, 1, ONE).vote(), TWO)),
                 Arguments.of(Refusal.NOT_THE_LEADER, new Message.Propose(vote(2, PROPOSE, 0, 1, ONE), ONE)),
                 Arguments.of(
-                        Refusal
-                                .INVALID_SIGNATURE, // A relayed vote is verified at once, unlike one from its signer's
-                                                    // link.
+                        Refusal.INVALID_SIGNATURE, // A relayed vote is verified at once, unlike one from its signer's
+                        // link.
                         new Message.VoteMessage(new Vote(WRITE, write.slot(), TWO.digest(), 3, write.signature()))),
                 Arguments.of(
                         Refusal.INVALID_PROOF,
