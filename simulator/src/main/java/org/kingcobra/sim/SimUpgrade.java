@@ -34,6 +34,7 @@ import org.kingcobra.sim.kernel.RandomStream;
  */
 final class SimUpgrade implements Observer, OperatorScript {
     private static final int LOOKS_PER_TIMEOUT = 4;
+    private static final int LOOKS_WITHOUT_BUDGET_MAX = 64;
     private static final int CLAIMED_VERSION_MAX = 3;
 
     /** One step of the script. It is tried until it returns true. */
@@ -49,6 +50,7 @@ final class SimUpgrade implements Observer, OperatorScript {
     private long healAtMicros;
     private long progressMicros;
     private long operation;
+    private int looksWithoutBudget;
     private boolean hasOrdered;
     private boolean hasSwitched;
 
@@ -89,14 +91,14 @@ final class SimUpgrade implements Observer, OperatorScript {
                 host -> tryInstall(seat, isNew)));
     }
 
-    /** If a restart costs the votes, it waits for the fault budget. Byzantine replicas may hold all of that for ever. */
+    /** If a restart costs the votes, it waits for the fault budget. If that stays used up, the replica keeps its release. */
     private boolean tryInstall(int seat, boolean isNew) {
         int f = group.parties().genesis().size().f();
         boolean runs = !group.replica(seat).isCrashed();
         if (group.machines().isUpgraded(seat) == isNew) {
             return true;
         } else if (runs && group.deployment().forgets() && !group.isFaulty(seat) && group.faultySeats() >= f) {
-            return IntStream.range(0, group.seats()).filter(group::isByzantine).count() >= f;
+            return ++looksWithoutBudget > LOOKS_WITHOUT_BUDGET_MAX;
         }
         group.machines().setUpgraded(seat, isNew);
         everUpgraded.set(seat);

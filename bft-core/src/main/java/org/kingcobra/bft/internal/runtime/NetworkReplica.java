@@ -75,7 +75,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private volatile Optional<String> failure = Optional.empty();
     private volatile boolean isRetired;
 
-    /** As of the timer's previous turn, so the timer never waits for the replica's lock. Clients begin once there is an agreed time, so no clock is read before the group has its services. */
+    /**
+     * As of the timer's previous turn, so the timer never waits for the replica's lock. Clients begin once there is an
+     * agreed time, so no clock is read before the group has its services.
+     */
     private volatile boolean takesPart;
 
     private boolean hasToldTime;
