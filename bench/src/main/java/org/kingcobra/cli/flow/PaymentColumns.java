@@ -70,11 +70,13 @@ final class PaymentColumns {
             "(transaction )?description|libell[eé]|concepto|omschrijving");
     private static final String ACCOUNTS = "account( number| no| id)?|(iban )?auftragskonto|rekening";
     private static final String AMOUNT_WORDS = "amount|amt|value|betrag|montant|importe|importo|bedrag";
+    private static final String NOT_PAID =
+            "fees?|tax|vat|balance|date|current|historical|discount|refund(ed)?|original|interest|shipping";
     private static final List<String> AMOUNTS = List.of(
             AMOUNT_WORDS + "|weight",
             "amount (paid|sent)|gross|brutto|umsatz|(transaction|token|source) (amount|value)( after fees)?",
-            "(?!.*\\b(fees?|tax|balance|date|current|historical)\\b).*\\b(" + AMOUNT_WORDS + ")\\b.*",
-            "quantity|total|sum");
+            "(?!.*\\b(" + NOT_PAID + ")\\b).*\\b(" + AMOUNT_WORDS + ")\\b.*",
+            "total|sum");
     private static final String DEBITS =
             "(debits?|débit|withdrawals?)( amount| amt)?|(paid|money|value|amount) out|outflow|soll";
     private static final String CREDITS =
@@ -95,6 +97,7 @@ final class PaymentColumns {
     private final Table table;
     private final List<ColumnWords> names;
     private final Map<Role, List<Integer>> roles = new EnumMap<>(Role.class);
+    private final boolean isConverted;
 
     /** Finds the columns, given the value of {@code --columns}. */
     PaymentColumns(Table table, List<String> given) throws UsageException {
@@ -107,6 +110,7 @@ final class PaymentColumns {
         if (isStatement()) {
             guess(Role.DIRECTION, has(Role.AMOUNT) ? free(this::holdsDirections) : List.of());
         }
+        isConverted = isGiven(Role.CURRENCY) && !has(Role.CURRENCY);
         roles.computeIfAbsent(Role.CURRENCY, unused -> currencies());
     }
 
@@ -126,6 +130,11 @@ final class PaymentColumns {
     /** Whether the user has said which column has the role, or that none has. */
     boolean isGiven(Role role) {
         return roles.containsKey(role);
+    }
+
+    /** Whether the user has said that no column names a currency. */
+    boolean isConverted() {
+        return isConverted;
     }
 
     boolean isStatement() {
@@ -217,18 +226,21 @@ final class PaymentColumns {
         if (!isStatement() || has(Role.PAYER) || has(Role.PAYEE)) {
             throw new UsageException("expected columns for payer and payee, found " + Table.listed(table.header())
                     + ": name them with --columns PAYER,PAYEE[,AMOUNT[,TIME]],"
-                    + " or with --columns counterparty=NAME for the statement of one account");
+                    + " or with --columns counterparty=NAME for the statement of one account."
+                    + " If these are not the names, give --header-line");
         }
         guess(Role.ACCOUNT, named(ACCOUNTS));
     }
 
     private void findPayerAndPayee() throws UsageException {
         boolean isGuessing = !isGiven(Role.PAYER) && !isGiven(Role.PAYEE);
-        if (isGuessing
-                && table.comments().stream()
-                        .anyMatch(line -> line.matches("(?i).*\\b(undirected|sym|symmetric|bip)\\b.*"))) {
-            throw new UsageException("expected a directed graph, and the comments of " + table.name()
-                    + " say that it is undirected or bipartite: --columns 1,2 takes each edge from left to right");
+        boolean isUndirected = Stream.concat(
+                        table.comments().stream(), named("type").stream().flatMap(column -> cells(column).stream()))
+                .anyMatch(text -> text.matches("(?i).*\\b(undirected|sym|symmetric|bip)\\b.*"));
+        if (isGuessing && isUndirected) {
+            throw new UsageException(
+                    "expected a directed graph, and " + table.name()
+                            + " says that it is undirected or bipartite: --columns 1,2[,AMOUNT] takes each edge from left to right");
         }
         for (String form : PARTY_FORMS) {
             List<Integer> payers = parties(form.replace("@", PAYERS));
@@ -266,10 +278,18 @@ final class PaymentColumns {
         List<Integer> clocks = free(column -> table.kind(column) == CellKind.TIMES_OF_DAY);
         List<Integer> byContent = free(
                 column -> dates.contains(column) || (table.kind(column) == CellKind.TIMES && !holdsNumbers(column)));
-        List<Integer> time = Stream.concat(TIMES.stream().map(this::named), Stream.of(byContent))
-                .map(found -> found.stream()
-                        .filter(column -> !clocks.contains(column))
-                        .toList())
+        // a column of dates goes before one that only has the name, such as a duration
+        List<Integer> moments = free(column -> dates.contains(column) || table.kind(column) == CellKind.TIMES);
+        List<Integer> time = Stream.of(
+                        TIMES.stream()
+                                .map(name -> named(name).stream()
+                                        .filter(moments::contains)
+                                        .toList()),
+                        Stream.of(byContent),
+                        TIMES.stream()
+                                .map(this::named)
+                                .filter(found -> found.stream().noneMatch(clocks::contains)))
+                .flatMap(candidates -> candidates)
                 .filter(found -> found.size() == 1)
                 .findFirst()
                 .orElse(List.of());
@@ -295,8 +315,10 @@ final class PaymentColumns {
                     Role.AMOUNT,
                     amounts(name).stream().filter(this::mayHoldNumbers).toList());
         }
-        List<Integer> numbers =
-                free(column -> holdsNumbers(column) && !names.get(column).matches("|id|index|key|unnamed 0"));
+        if (!has(Role.DEBIT) && named(".*price.*").isEmpty()) {
+            guess(Role.AMOUNT, named("quantity"));
+        }
+        List<Integer> numbers = free(this::mayBeAmount);
         if (amounts().isEmpty() && (isStatement() || (!isGiven(Role.AMOUNT) && !numbers.isEmpty()))) {
             throw new UsageException("expected --columns amount=NAME"
                     + (numbers.isEmpty() ? "" : ", one of " + table.names(numbers))
@@ -311,6 +333,18 @@ final class PaymentColumns {
                 .filter(column -> names.get(column).currency().isEmpty())
                 .toList();
         return plain.isEmpty() ? all : plain;
+    }
+
+    /** Rows count 1 only if no other column could hold their amounts, in whatever form. */
+    private boolean mayBeAmount(int column) {
+        if (!table.isReadable(column)) {
+            return true;
+        }
+        boolean isTime =
+                Set.of(CellKind.DATES, CellKind.TIMES, CellKind.TIMES_OF_DAY).contains(table.kind(column));
+        return !names.get(column).matches("|id|index|key|unnamed 0|index level 0")
+                && (holdsNumbers(column)
+                        || (!isTime && cells(column).stream().anyMatch(cell -> cell.matches("(?s).*\\d.*"))));
     }
 
     private boolean mayHoldNumbers(int column) {

@@ -46,7 +46,10 @@ final class PaymentStatuses {
         add(columns.named("error|err"), NO, ".+");
         // these names have other meanings too
         for (int column : columns.named("state|result|outcome|info")) {
-            if (table.sample(column).stream().anyMatch(new Rule(column, MADE, FAILED)::knows)) {
+            // OK is also Oklahoma
+            if (table.sample(column).stream()
+                    .filter(cell -> !cell.equals("OK"))
+                    .anyMatch(new Rule(column, MADE, FAILED)::knows)) {
                 add(List.of(column), MADE, FAILED);
             }
         }

@@ -2,6 +2,7 @@ package org.kingcobra.cli.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.primitives.Longs;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -42,6 +43,10 @@ final class PaymentTable {
     private static final Pattern ADDRESS = Pattern.compile("0x\\p{XDigit}{40}");
     private static final Pattern FLOAT_ID = Pattern.compile("\\d+\\.0");
     private static final Pattern ROUNDED_ID = Pattern.compile("\\d[.,]\\d+[eE]\\+\\d+");
+    private static final CharMatcher NOT_ZERO = CharMatcher.inRange('1', '9');
+    private static final Pattern BALANCE =
+            Pattern.compile("(?i)(opening|closing|beginning|ending|starting|previous) balance.*"
+                    + "|balance (brought |carried )?forward|(anfangs|end)saldo|(alter|neuer) kontostand");
     private static final Pattern OUT = Pattern.compile(PaymentColumns.OUT);
     private static final Pattern IN = Pattern.compile(PaymentColumns.IN);
 
@@ -102,6 +107,7 @@ final class PaymentTable {
     private final Set<String> counterparties = new HashSet<>();
     private long rows;
     private long failed;
+    private long balances;
 
     private final char mark;
     private final Tally tally;
@@ -134,7 +140,7 @@ final class PaymentTable {
         negative = options.negative.or(() -> isSignedTwice ? Optional.of(Negative.ABSOLUTE) : Optional.empty());
         table.forEach(needed(), this::survey);
         checkCurrency();
-        mark = table.decimalMark(marks, !symbols.isEmpty());
+        mark = table.decimalMark(marks, symbols.stream().anyMatch(symbol -> !symbol.isEmpty()));
         tally = mark == '.' ? withPoint : withComma;
         scale = options.decimals
                 .map(decimals -> new AmountScale(decimals, options.isRounding))
@@ -159,13 +165,19 @@ final class PaymentTable {
             failed++;
             return;
         }
+        if (isBalance(row)) {
+            balances++;
+            return;
+        }
         boolean hasMoney = false;
         for (int column : amountColumns) {
             Optional<MoneyText> money = MoneyText.of(row.cell(column));
             if (money.isPresent()) {
                 hasMoney = true;
                 marks.add(money.get().digits());
-                if (!money.get().currency().isEmpty()) {
+                if (!money.get().currency().isEmpty()
+                        || (!columns.isConverted()
+                                && NOT_ZERO.matchesAnyOf(money.get().digits()))) {
                     keep(symbols, money.get().currency());
                 }
             }
@@ -191,6 +203,12 @@ final class PaymentTable {
         }
     }
 
+    /** Some statements list their first and last balance among the payments. */
+    private boolean isBalance(TableRow row) {
+        return columns.isStatement()
+                && BALANCE.matcher(row.cell(columns.get(Role.COUNTERPARTY))).matches();
+    }
+
     private static void keep(Set<String> values, String value) {
         if (values.size() < CURRENCIES_KEPT && values.stream().noneMatch(value::equalsIgnoreCase)) {
             values.add(value);
@@ -210,10 +228,14 @@ final class PaymentTable {
             }
         }
         if (symbols.size() > 1) {
+            String symbol =
+                    symbols.stream().filter(some -> !some.isEmpty()).findFirst().orElseThrow();
             throw new UsageException("expected one currency, got " + Table.quoted(symbols) + " in "
                     + table.names(amountColumns) + ": choose one, as with "
-                    + table.whereOption(
-                            amountColumns.get(0), "=", "*" + symbols.iterator().next() + "*"));
+                    + table.whereOption(amountColumns.get(0), "=", "*" + symbol + "*")
+                    + (symbols.contains("")
+                            ? ". If plain amounts are in the same currency, give --columns currency="
+                            : ""));
         }
         if (amountColumns.stream()
                         .map(column -> columns.name(column).currency())
@@ -301,6 +323,7 @@ final class PaymentTable {
                 + (tally.hasNoise ? ", float noise removed" : "")
                 + (unit().isEmpty() ? "" : "; results in units of " + unit())
                 + (failed > 0 ? "; failed payments left out by " + table.names(statuses.columns()) + ": " + failed : "")
+                + (balances > 0 ? "; balances left out: " + balances : "")
                 + (tally.zeros > 0 ? "; rows of amount 0 left out: " + tally.zeros : "");
     }
 
@@ -316,7 +339,7 @@ final class PaymentTable {
     void read(Consumer<PaymentRow> consumer, Consumer<String> malformed) throws UsageException {
         long[] count = {0};
         table.forEach(needed(), row -> {
-            if (row.defect().isEmpty() && statuses.hasFailed(row)) {
+            if (row.defect().isEmpty() && (statuses.hasFailed(row) || isBalance(row))) {
                 return;
             }
             Optional<PaymentRow> payment;

@@ -54,7 +54,9 @@ record PaymentTimes(
                 .sorted()
                 .toList();
         if (2 * numbers.size() >= cells.size()) {
-            return Optional.of(ofNumbers(columns, unit.or(() -> epochUnit(numbers))));
+            Optional<EpochUnit> shown = unit.isPresent() ? Optional.empty() : epochUnit(numbers);
+            PaymentTimes times = ofNumbers(columns, unit.or(() -> shown));
+            return Optional.of(shown.isPresent() ? times.inOneUnit() : times);
         }
         Optional<TimeText> times = table.times(columns).filter(TimeText::hasDate);
         if (times.isEmpty() && areNeeded) {
@@ -92,6 +94,15 @@ record PaymentTimes(
             BigDecimal floor = new BigDecimal(text).movePointLeft(shift).setScale(0, RoundingMode.FLOOR);
             return Optional.ofNullable(Longs.tryParse(floor.toPlainString()));
         });
+    }
+
+    /** Refuses a number that is about a thousand times too large or too small for a time of our age. */
+    private PaymentTimes inOneUnit() {
+        return new PaymentTimes(
+                columns,
+                areDates,
+                description,
+                parser.andThen(time -> time.filter(seconds -> seconds >= 10_000_000L && seconds < 100_000_000_000L)));
     }
 
     private static Optional<Long> compact(String text) {

@@ -22,6 +22,10 @@ final class DelimitedTable implements TableFormat {
     private final List<String> start = new ArrayList<>();
     private final boolean isSampleWhole;
     private final TextLayout layout;
+
+    /** Whether most rows begin like a comment, so that such a line is a row. */
+    private final boolean areRowsMarked;
+
     private final List<TableRow> sample = new ArrayList<>();
 
     DelimitedTable(SourceFile source, TableOptions options) throws IOException, UsageException {
@@ -35,13 +39,16 @@ final class DelimitedTable implements TableFormat {
         isSampleWhole = !lines.next();
         layout = TextLayout.of(start, options);
         List<String> names = layout.header().names();
+        int marked = 0;
         for (Fields fields : TextLayout.records(start, layout.separator())) {
             if (fields.line() > layout.linesAbove()
                     && isWhole(fields, names.size())
                     && !isHeader(fields, Set.copyOf(names))) {
                 sample.add(new TableRow(fields.line(), fields.cells(), Optional.empty()));
+                marked += fields.isMarked() ? 1 : 0;
             }
         }
+        areRowsMarked = 2 * marked > sample.size();
     }
 
     TextLayout layout() {
@@ -50,7 +57,9 @@ final class DelimitedTable implements TableFormat {
 
     /** The comments at the start of the file. */
     List<String> comments() {
-        return start.stream().takeWhile(TextRecords::isComment).toList();
+        return start.stream()
+                .takeWhile(line -> line.startsWith("#") || line.startsWith("%"))
+                .toList();
     }
 
     @Override
@@ -102,11 +111,12 @@ final class DelimitedTable implements TableFormat {
 
     private boolean saysNothing(Fields fields, int width) {
         List<String> cells = fields.cells();
-        if (cells.isEmpty() || cells.get(0).isEmpty()) {
-            return cells.size() != 1 && cells.stream().allMatch(String::isEmpty);
+        if (TextRecords.isComment(fields.text())) {
+            return fields.width() != width || layout.separator() == TextRecords.BLANK;
         }
-        // a row may begin like a comment, with an id such as #1001
-        return cells.get(0).startsWith("#") && 2 * fields.width() <= width;
+        return fields.isMarked()
+                ? 2 * fields.width() <= width
+                : cells.size() != 1 && cells.stream().allMatch(String::isEmpty);
     }
 
     private boolean isHeader(Fields fields, Set<String> needed) {
@@ -129,6 +139,13 @@ final class DelimitedTable implements TableFormat {
                                 ? ""
                                 : fields.cells().get(place))
                         .toList();
+        if (fields.isMarked() && !areRowsMarked) {
+            return new TableRow(
+                    fields.line(),
+                    List.of(),
+                    Optional.of(
+                            "expected a row or a comment, got a line that may be both: quote its first cell, or delete it"));
+        }
         if (isWhole(fields, width)) {
             return new TableRow(fields.line(), cells, Optional.empty());
         }

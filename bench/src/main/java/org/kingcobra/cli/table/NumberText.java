@@ -16,9 +16,10 @@ import java.util.regex.Pattern;
  *
  * @param decimalMark a point or a comma
  * @param unit what follows every number, mostly nothing
+ * @param isMarkGiven whether the user has named the mark, so that the other one can only group thousands
  */
-public record NumberText(char decimalMark, String unit) {
-    public static final NumberText PLAIN = new NumberText('.', "");
+public record NumberText(char decimalMark, String unit, boolean isMarkGiven) {
+    public static final NumberText PLAIN = new NumberText('.', "", false);
 
     /** Of a longer one nobody knows what it means. */
     private static final int CHARACTERS_MAX = 100;
@@ -75,7 +76,7 @@ public record NumberText(char decimalMark, String unit) {
         }
         String unit =
                 Multisets.copyHighestCountFirst(units).elementSet().iterator().next();
-        NumberText format = new NumberText(marks.likeliest(), unit);
+        NumberText format = new NumberText(marks.likeliest(), unit, false);
         long fitting =
                 given.stream().filter(cell -> format.parse(cell).isPresent()).count();
         return 2 * fitting > given.size() ? Optional.of(format) : Optional.empty();
@@ -87,6 +88,11 @@ public record NumberText(char decimalMark, String unit) {
             return Optional.empty();
         }
         String text = cell.substring(0, cell.length() - unit.length()).replace('\u2212', '-');
+        if (isMarkGiven) {
+            return MoneyText.of(text)
+                    .filter(plain -> plain.currency().isEmpty() && plain.side().isEmpty())
+                    .flatMap(plain -> plain.value(decimalMark));
+        }
         try {
             BigDecimal number = new BigDecimal(decimalMark == '.' && text.indexOf(',') < 0 ? text : withPoint(text));
             return Math.abs(number.scale()) <= EXPONENT_MAX ? Optional.of(number) : Optional.empty();

@@ -165,6 +165,11 @@ public final class Table implements Closeable {
         return kinds.computeIfAbsent(column, unused -> CellKind.of(sample(column)));
     }
 
+    /** Whether the column's cells can be read. Those of nested Parquet columns cannot. */
+    public boolean isReadable(int column) {
+        return format.isReadable(column);
+    }
+
     /** The unit in a column's cells, in the row of units, or in its name. It is empty if there is none. */
     public String unit(int column) {
         String inCells =
@@ -208,7 +213,8 @@ public final class Table implements Closeable {
                     columns,
                     row -> columns.forEach(column -> marks.add(row.defect().isEmpty() ? row.cell(column) : "")));
         }
-        return new NumberText(decimalMark(marks, false), unit);
+        return new NumberText(
+                decimalMark(marks, false), unit, options.decimalMark().isPresent());
     }
 
     /**

@@ -97,7 +97,8 @@ record TextLayout(char separator, TableHeader header, long linesAbove) {
         TextRecords reader = new TextRecords(() -> Optional.ofNullable(Iterators.getNext(rest, null)), separator);
         List<Fields> records = new ArrayList<>();
         for (Optional<Fields> next = reader.next(); next.isPresent(); next = reader.next()) {
-            next.filter(fields -> fields.isCsv() && fields.width() > 0).ifPresent(records::add);
+            next.filter(fields -> fields.isCsv() && fields.width() > 0 && !TextRecords.isComment(fields.text()))
+                    .ifPresent(records::add);
         }
         return records;
     }
@@ -196,14 +197,14 @@ record TextLayout(char separator, TableHeader header, long linesAbove) {
                     // R writes no name above its row numbers
                     List<String> names = new ArrayList<>(header.cells());
                     names.add(0, "");
-                    return named(separator, new Fields(header.line(), names, true), Origin.NAMED);
+                    return named(separator, header.with(names), Origin.NAMED);
                 }
                 if (Math.abs(header.width() - width) == 1
                         || filled(header) == width
                         || filled(first) == header.width()) {
                     List<String> names =
                             header.cells().subList(0, Math.max(filled(header), Math.min(width, header.width())));
-                    return named(separator, new Fields(header.line(), names, true), Origin.NAMED);
+                    return named(separator, header.with(names), Origin.NAMED);
                 }
             }
             String before = first.line() > 1 ? lines.get((int) first.line() - 2) : "";
@@ -211,18 +212,19 @@ record TextLayout(char separator, TableHeader header, long linesAbove) {
             TableHeader header = names.size() == width && isNames(names)
                     ? TableHeader.of(names, Origin.NAMED)
                     : TableHeader.numbered(width);
-            long titles = records.stream()
-                    .takeWhile(fields -> fields.width() == 1 && width > 1)
-                    .mapToLong(Fields::line)
-                    .max()
-                    .orElse(0);
-            return new TextLayout(separator, header, titles);
+            // titles and comments stand above the first line with several cells
+            long firstLine = records.stream()
+                    .filter(fields -> fields.width() > 1)
+                    .findFirst()
+                    .orElse(first)
+                    .line();
+            return new TextLayout(separator, header, firstLine - 1);
         }
 
         private boolean areRowsNumbered() {
             return IntStream.range(0, whole.size())
                     .allMatch(i -> whole.get(i).cells().get(0).equals(Integer.toString(i + 1))
-                            && lines.get((int) whole.get(i).line() - 1).startsWith("\""));
+                            && whole.get(i).text().startsWith("\""));
         }
 
         private boolean isRow(Fields fields) {

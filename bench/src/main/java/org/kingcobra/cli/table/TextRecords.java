@@ -14,7 +14,7 @@ import org.apache.commons.csv.CSVRecord;
 
 /**
  * Splits lines into records. A quoted cell may go on over several lines. A quote that never ends spoils only its own line.
- * Empty lines, comments, and the rulers and row counts of SQL shells are skipped.
+ * Empty lines, the annotations of InfluxDB, and the rulers and row counts of SQL shells are skipped.
  */
 final class TextRecords {
     /** As a separator it stands for any run of blanks and tabs. */
@@ -22,10 +22,9 @@ final class TextRecords {
 
     private static final int CELL_LINES_MAX = 100;
     private static final Splitter BLANKS = Splitter.on(CharMatcher.anyOf(" \t")).omitEmptyStrings();
-    private static final Pattern COMMENT =
-            Pattern.compile("[#%]+(\\s.*)?|%%.*|#(group|datatype|default),.*", Pattern.DOTALL);
-    private static final Pattern DECORATION =
-            Pattern.compile("(?=.*---)[-+|:,;= \t]+|\\(\\d+ rows?( affected)?\\)|\\d+ rows? (in set|selected).*");
+    private static final Pattern COMMENT = Pattern.compile("[#%]+(\\s.*)?|%%.*", Pattern.DOTALL);
+    private static final Pattern DECORATION = Pattern.compile(
+            "#(group|datatype|default),.*|(?=.*---)[-+|:,;= \t]+|\\(\\d+ rows?( affected)?\\)|\\d+ rows? (in set|selected).*");
 
     /** Gives the next line, or nothing at the end. */
     interface Lines {
@@ -37,8 +36,18 @@ final class TextRecords {
      *
      * @param line the number of its first line, from 1
      * @param isCsv false if its quotes do not pair up or it is too long; it is then split at every separator
+     * @param text as it stands in its first line
      */
-    record Fields(long line, List<String> cells, boolean isCsv) {
+    record Fields(long line, List<String> cells, boolean isCsv, String text) {
+        /** Whether it begins like a comment. It may still be a row, with an id such as #1001. */
+        boolean isMarked() {
+            return text.startsWith("#") || isComment(text);
+        }
+
+        Fields with(List<String> others) {
+            return new Fields(line, others, isCsv, text);
+        }
+
         int width() {
             return cells.size();
         }
@@ -68,7 +77,7 @@ final class TextRecords {
     }
 
     private static boolean isDecoration(String line) {
-        return (line.contains("---") || line.contains(" row"))
+        return (line.startsWith("#") || line.contains("---") || line.contains(" row"))
                 && DECORATION.matcher(line).matches();
     }
 
@@ -76,7 +85,7 @@ final class TextRecords {
         while (has(0)) {
             String text = ahead.remove(0);
             line++;
-            if (!text.isEmpty() && !isComment(text) && !isDecoration(text)) {
+            if (!text.isEmpty() && !isDecoration(text)) {
                 return Optional.of(record(text));
             }
         }
@@ -93,13 +102,13 @@ final class TextRecords {
     private Fields record(String text) throws IOException {
         long first = line;
         if (text.length() >= TableLines.BYTES_MAX) {
-            return new Fields(first, split(text), false);
+            return new Fields(first, split(text), false, text);
         }
         Optional<List<String>> cells = cells(text);
-        if (cells.isEmpty()) {
+        if (cells.isEmpty() && !isComment(text)) {
             cells = continued(text);
         }
-        return new Fields(first, cells.orElseGet(() -> split(text)), cells.isPresent());
+        return new Fields(first, cells.orElseGet(() -> split(text)), cells.isPresent(), text);
     }
 
     /** Adds lines until the open quote ends. They stay unread if it does not. */

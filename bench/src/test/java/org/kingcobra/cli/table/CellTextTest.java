@@ -30,7 +30,8 @@ class CellTextTest {
             })
     void aNumberBesideDecimalCommasIsReadExactlyOrNotAtAll(String text, String number) {
         assertEquals(
-                Optional.ofNullable(number), new NumberText(',', "").parse(text).map(BigDecimal::toPlainString));
+                Optional.ofNullable(number),
+                new NumberText(',', "", false).parse(text).map(BigDecimal::toPlainString));
     }
 
     @ParameterizedTest
