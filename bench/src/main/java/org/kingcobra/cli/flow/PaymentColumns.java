@@ -89,10 +89,11 @@ final class PaymentColumns {
             "(booking|posting|posted|post|completed) date|buchungs(tag|datum)|buchung",
             "(transaction|trans|payment) (date|time)|created( at)?",
             "step");
-    private static final String CURRENCY_WORDS = "currency|ccy|curr|w(ä|ae)hrung|devise|moneda";
+    private static final String CURRENCY_WORDS = "currency|ccy|curr?|w(ä|ae)hrung|devise|moneda";
     private static final String CURRENCIES = "(.* )?(" + CURRENCY_WORDS + ")( code)?";
     private static final String TOKENS = "(token|asset)( symbol| name| id| code)?|symbol|coin|denom|unit|commodity";
     private static final String CONTRACTS = "(token|contract|token contract) address|token contract|mint";
+    private static final String CHAINS = "(block)?chain( id)?";
 
     private final Table table;
     private final List<ColumnWords> names;
@@ -158,6 +159,11 @@ final class PaymentColumns {
     /** The columns without a role whose words match. */
     List<Integer> named(String pattern) {
         return free(column -> names.get(column).matches(pattern));
+    }
+
+    /** Whether a column of the role {@code CURRENCY} holds names, and not the addresses of contracts or chains. */
+    boolean namesCurrency(int column) {
+        return !names.get(column).matches(CONTRACTS + "|" + CHAINS);
     }
 
     /** The column with the bank of the payer or the payee. An account's number is unique only within its bank. */
@@ -385,6 +391,9 @@ final class PaymentColumns {
         List<Integer> found = new ArrayList<>(paired.isEmpty() ? candidates : paired);
         found.addAll(named(TOKENS));
         found.addAll(named(CONTRACTS));
+        if (found.isEmpty()) {
+            found.addAll(named(CHAINS)); // each has its own coin
+        }
         if (isExport() && table.header().contains("position")) {
             found.remove((Integer) table.header().indexOf("coin")); // a ledger's serial number
         }

@@ -11,7 +11,10 @@ import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 
-/** Tells payments that failed from those that were made. The user decides about any other status, such as pending. */
+/**
+ * Tells payments that failed from those that were made.
+ * The user decides about any other status, such as pending, and about types of rows whose direction is open.
+ */
 final class PaymentStatuses {
     private static final String MADE =
             "completed?|succe(ss|ssful|eded)|ok|settled|posted|booked|cleared|reconciled|paid"
@@ -20,6 +23,8 @@ final class PaymentStatuses {
             + "|void(ed)?|expired|abgelehnt|storniert|fehlgeschlagen|false";
     private static final String YES = "1(\\.0)?|true|t|yes";
     private static final String NO = "0(\\.0)?|false|f|no";
+
+    private static final String NEVER = "(?!)";
 
     private record Rule(int column, Pattern made, Pattern failed) {
         Rule(int column, String made, String failed) {
@@ -34,8 +39,13 @@ final class PaymentStatuses {
     private final Table table;
     private final List<Rule> rules = new ArrayList<>();
 
-    PaymentStatuses(Table table, PaymentColumns columns) {
+    /** @param areSigned whether the sign of an amount settles its direction */
+    PaymentStatuses(Table table, PaymentColumns columns, boolean areSigned) {
         this.table = table;
+        for (int column :
+                columns.isStatement() ? List.<Integer>of() : columns.named("(transaction |entry )?type|entry|side")) {
+            addType(column, areSigned);
+        }
         if (columns.isGiven(Role.STATUS)) {
             add(columns.all(Role.STATUS), MADE, FAILED);
             return;
@@ -55,11 +65,33 @@ final class PaymentStatuses {
         }
     }
 
+    /** Payer and payee of a refund may stand either way round, and double-entry books list each payment twice. */
+    private void addType(int column, boolean areSigned) {
+        List<String> open = new ArrayList<>(areSigned ? List.of() : List.of("refund|reversal|chargeback"));
+        if (table.sample(column).stream().anyMatch(cell -> cell.matches("(?i)debit|dr"))) {
+            open.add("credit|cr");
+        }
+        if (table.header().contains("Amount (total)")) {
+            open.add("charge"); // Venmo names first the party that asked for the money
+        }
+        if (!open.isEmpty() && table.isReadable(column)) {
+            add(List.of(column), "(?s)(?!(" + String.join("|", open) + ")$).*", NEVER);
+        }
+    }
+
     /** A column that {@code --where} chooses by is the user's decision. */
     private void add(List<Integer> columns, String made, String failed) {
         columns.stream()
                 .filter(column -> !table.isFiltered(column))
                 .forEach(column -> rules.add(new Rule(column, made, failed)));
+    }
+
+    /** The columns that can say that a payment failed. */
+    List<Integer> failureColumns() {
+        return rules.stream()
+                .filter(rule -> !rule.failed().pattern().endsWith(NEVER))
+                .map(Rule::column)
+                .toList();
     }
 
     List<Integer> columns() {
@@ -87,7 +119,7 @@ final class PaymentStatuses {
             int column = open.get().column();
             String cell = row.cell(column);
             throw new UsageException(table.name() + ":" + row.line()
-                    + ": expected a status that says whether money moved, got "
+                    + ": expected a row that says whether and which way money moved, got "
                     + SafeText.of(cell) + ": " + table.whereOption(column, "!=", cell) + " leaves such rows out, and "
                     + table.whereOption(column, "=", "*") + " counts all rows");
         }

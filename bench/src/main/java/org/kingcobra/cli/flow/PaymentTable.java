@@ -42,7 +42,7 @@ final class PaymentTable {
             Set.of("", "NULL", "null", "\\N", "NaN", "nan", "<NA>", "N/A", "NA", "None");
     private static final Pattern ADDRESS = Pattern.compile("0x\\p{XDigit}{40}");
     private static final Pattern FLOAT_ID = Pattern.compile("\\d+\\.0");
-    private static final Pattern ROUNDED_ID = Pattern.compile("\\d[.,]\\d+[eE]\\+\\d+");
+    private static final Pattern ROUNDED_ID = Pattern.compile("\\d([.,]\\d+)?[eE]\\+\\d+");
     private static final CharMatcher NOT_ZERO = CharMatcher.inRange('1', '9');
     private static final Pattern BALANCE =
             Pattern.compile("(?i)(opening|closing|beginning|ending|starting|previous) balance.*"
@@ -123,7 +123,6 @@ final class PaymentTable {
         this.table = table;
         this.options = options;
         columns = new PaymentColumns(table, options.columns);
-        statuses = new PaymentStatuses(table, columns);
         amountColumns = columns.amounts();
         times = columns.has(Role.TIME)
                 ? PaymentTimes.of(table, columns.all(Role.TIME), options.timeUnit, needsTimes)
@@ -138,6 +137,7 @@ final class PaymentTable {
         boolean isSignedTwice = !columns.isStatement()
                 && columns.name(columns.get(Role.PAYER)).matches("from email address|zahlungspflichtige r");
         negative = options.negative.or(() -> isSignedTwice ? Optional.of(Negative.ABSOLUTE) : Optional.empty());
+        statuses = new PaymentStatuses(table, columns, columns.isStatement() || negative.isPresent());
         table.forEach(needed(), this::survey);
         checkCurrency();
         mark = table.decimalMark(marks, symbols.stream().anyMatch(symbol -> !symbol.isEmpty()));
@@ -277,13 +277,20 @@ final class PaymentTable {
 
     /** The unit of all results, such as "0.01 EUR". It is empty for whole amounts without a currency. */
     String unit() {
+        Optional<String> subunit = amountColumns.stream()
+                .flatMap(column -> columns.name(column).words().stream())
+                .filter(word -> word.matches("cents?|pence|minor|micros|raw|g?wei|sats?|satoshis?|lamports"))
+                .findFirst();
         Optional<String> currency = Stream.of(
                         amountColumns.stream().flatMap(column -> columns.name(column).currency().stream()),
-                        currencies.values().stream().flatMap(Set::stream),
+                        currencies.entrySet().stream()
+                                .filter(column -> columns.namesCurrency(column.getKey()))
+                                .flatMap(column -> column.getValue().stream()),
                         symbols.stream())
                 .flatMap(names -> names)
                 .filter(name -> !name.isEmpty())
-                .min((one, other) -> Integer.compare(one.length(), other.length()));
+                .min((one, other) -> Integer.compare(one.length(), other.length()))
+                .map(name -> subunit.map(word -> word + " of " + name).orElse(name));
         if (scale.decimals() == 0 && !scale.isRounding()) {
             return currency.map(name -> "1 " + name).orElse("");
         }
@@ -322,7 +329,9 @@ final class PaymentTable {
                 + (mark == ',' ? ", decimal comma" : "")
                 + (tally.hasNoise ? ", float noise removed" : "")
                 + (unit().isEmpty() ? "" : "; results in units of " + unit())
-                + (failed > 0 ? "; failed payments left out by " + table.names(statuses.columns()) + ": " + failed : "")
+                + (failed > 0
+                        ? "; failed payments left out by " + table.names(statuses.failureColumns()) + ": " + failed
+                        : "")
                 + (balances > 0 ? "; balances left out: " + balances : "")
                 + (tally.zeros > 0 ? "; rows of amount 0 left out: " + tally.zeros : "");
     }
@@ -465,7 +474,7 @@ final class PaymentTable {
                 table.header().get(columns.get(role)));
         checkArgument(
                 cell.indexOf('+') < 0 || !ROUNDED_ID.matcher(cell).matches(),
-                "expected an id, got %s, which a spreadsheet has rounded: export the column as text",
+                "expected an id, got %s, which has lost digits as a float: export the column as text",
                 cell);
         Integer bank = bankColumns.get(role);
         return bank != null && sharedNumbers.contains(cell)

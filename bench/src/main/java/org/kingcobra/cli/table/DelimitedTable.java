@@ -92,9 +92,13 @@ final class DelimitedTable implements TableFormat {
         // files that were put together may have their columns in different places
         int width = names.size();
         List<Integer> places = List.of();
+        boolean hasBegun = false;
         for (Optional<Fields> next = records.next(); next.isPresent(); next = records.next()) {
             Fields fields = next.get();
-            if (fields.line() <= layout.linesAbove() || saysNothing(fields, width)) {
+            // the lines above the header may be a table of the same things
+            hasBegun |= fields.line() > layout.linesAbove()
+                    || (fields.line() < layout.headerLine() && isHeader(fields, needed));
+            if (!hasBegun || saysNothing(fields, width)) {
                 continue;
             }
             if (isHeader(fields, needed)) {

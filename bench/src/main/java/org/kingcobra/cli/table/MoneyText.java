@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 public record MoneyText(String digits, boolean isNegative, String currency, String side) {
     private static final int CHARACTERS_MAX = 120;
     private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9').precomputed();
+    private static final CharMatcher NO_DIGITS = DIGITS.negate();
     private static final String SIGN = "([+\u2212\u2013-])?\\h*";
     private static final String CURRENCY = "([A-Z]{0,2}\\p{Sc}|[A-Z]{3,5}|kr\\.?|z\u0142|K\u010d|Ft|Fr\\.|Rs\\.?)?\\h*";
     private static final String NUMBER = "((?:\\d[\\d.,'\u2019\\h]*\\d|\\d|[.,]\\d+)(?:[eE][+-]?\\d{1,2})?)\\h*";
@@ -38,7 +39,7 @@ public record MoneyText(String digits, boolean isNegative, String currency, Stri
         if (cell.isEmpty() || cell.length() > CHARACTERS_MAX) {
             return Optional.empty();
         }
-        if (DIGITS.matchesAllOf(cell)) {
+        if (isPlain(cell)) {
             return Optional.of(new MoneyText(cell, false, "", ""));
         }
         Matcher parts = CELL.matcher(cell);
@@ -53,6 +54,13 @@ public record MoneyText(String digits, boolean isNegative, String currency, Stri
                         parts.group(6), !signs.isEmpty() && !signs.equals("+"), joined(parts, 2, 4, 8), side));
     }
 
+    /** Most cells are digits with at most one point between them, and need no pattern. */
+    private static boolean isPlain(String text) {
+        int other = NO_DIGITS.indexIn(text);
+        return other < 0
+                || (text.charAt(other) == '.' && other < text.length() - 1 && NO_DIGITS.indexIn(text, other + 1) < 0);
+    }
+
     private static String joined(Matcher parts, int... groups) {
         StringBuilder text = new StringBuilder();
         for (int group : groups) {
@@ -64,7 +72,7 @@ public record MoneyText(String digits, boolean isNegative, String currency, Stri
     /** The exact number with its sign; empty if the digits do not fit this decimal mark. */
     public Optional<BigDecimal> value(char decimalMark) {
         String plain = digits;
-        if (!DIGITS.matchesAllOf(digits)) {
+        if (decimalMark == '.' ? !isPlain(digits) : !DIGITS.matchesAllOf(digits)) {
             Matcher parts = (decimalMark == '.' ? WITH_POINT : WITH_COMMA).matcher(digits);
             if (!parts.matches()) {
                 return Optional.empty();

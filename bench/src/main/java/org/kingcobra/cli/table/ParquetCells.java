@@ -44,6 +44,7 @@ final class ParquetCells {
             .toFormatter(Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final String UTC = "+00";
+    private static final int DOUBLE_DIGITS = 16;
 
     private ParquetCells() {}
 
@@ -94,9 +95,18 @@ final class ParquetCells {
         };
     }
 
-    /** Java writes 1.7E9, which would be no time and no id. */
+    /**
+     * Java writes 1.7E9, which would be no time and no id. From 10^16 on a double has lost digits, so the exponent stays
+     * and shows that, as in a CSV export.
+     */
     private static String withoutExponent(String number) {
-        return number.matches(".*E\\d{1,2}") ? new BigDecimal(number).toPlainString() : number;
+        int mark = number.indexOf('E');
+        if (mark < 0 || number.charAt(mark + 1) == '-') {
+            return number;
+        }
+        return Integer.parseInt(number.substring(mark + 1)) < DOUBLE_DIGITS
+                ? new BigDecimal(number).toPlainString()
+                : number.replace("E", "e+");
     }
 
     private static String unsigned(ColumnReader value, PrimitiveTypeName physical) {

@@ -41,6 +41,8 @@ public final class SourceFile implements Closeable {
     private static final byte[] XZ = {(byte) 0xfd, '7', 'z', 'X', 'Z'};
     private static final byte[] OLD_WORKBOOK = {(byte) 0xd0, (byte) 0xcf, 0x11, (byte) 0xe0};
     private static final byte[] PARQUET = {'P', 'A', 'R', '1', 0x15};
+    private static final byte[] ARROW = "ARROW1".getBytes(UTF_8);
+    private static final byte[] SQLITE = "SQLite format 3".getBytes(UTF_8);
     private static final byte[] ZIP = {'P', 'K', 3, 4};
     private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
     private static final byte[] UTF_16LE_MARK = {(byte) 0xff, (byte) 0xfe};
@@ -137,6 +139,9 @@ public final class SourceFile implements Closeable {
         }
         if (startsWith(plain, BZIP2) || startsWith(plain, XZ)) {
             throw new IOException("it is packed with bzip2 or xz; unpack it first");
+        }
+        if (startsWith(plain, ARROW) || startsWith(plain, SQLITE)) {
+            throw new IOException("it is an Arrow file or a database; export the table as CSV or Parquet");
         }
         return utf8(plain);
     }

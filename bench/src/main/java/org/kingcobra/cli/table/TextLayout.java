@@ -17,9 +17,10 @@ import org.kingcobra.cli.table.TextRecords.Fields;
 /**
  * The form of a text table, as its first lines show it.
  *
+ * @param headerLine the number of the header's line; that of the last line above the rows if there is none
  * @param linesAbove how many lines stand above the rows: a preamble, the header, and units
  */
-record TextLayout(char separator, TableHeader header, long linesAbove) {
+record TextLayout(char separator, TableHeader header, long headerLine, long linesAbove) {
     /** Where two split the same lines alike, the first is meant: commas then are decimal marks. */
     private static final List<Character> SEPARATORS = List.of('\t', ';', '|', ',');
 
@@ -29,6 +30,10 @@ record TextLayout(char separator, TableHeader header, long linesAbove) {
     private static final String MATRIX_MARKET = "%%MatrixMarket matrix coordinate";
     private static final List<String> EDGE_COLUMNS = List.of("from", "to", "weight", "time");
     private static final Pattern UNIT = Pattern.compile("\\[.*]|\\(.*\\)|\u00b0.|%.*|deg.*|m?[VA]|[hk]?Pa|ppm|[CFK]|");
+
+    TextLayout(char separator, TableHeader header, long headerLine) {
+        this(separator, header, headerLine, headerLine);
+    }
 
     static TextLayout of(List<String> lines, TableOptions options) throws IOException, UsageException {
         String first = lines.stream()
@@ -70,7 +75,7 @@ record TextLayout(char separator, TableHeader header, long linesAbove) {
     }
 
     private TextLayout withUnits(List<String> units, long lastLine) {
-        return new TextLayout(separator, new TableHeader(header.names(), header.origin(), units), lastLine);
+        return new TextLayout(separator, new TableHeader(header.names(), header.origin(), units), headerLine, lastLine);
     }
 
     private static TextLayout atLine(List<String> lines, char separator, int line) throws IOException, UsageException {
@@ -153,7 +158,7 @@ record TextLayout(char separator, TableHeader header, long linesAbove) {
             this.lines = lines;
             this.separator = separator;
             this.records = records;
-            width = usualWidth(records);
+            width = widthBelowSummary(records).orElse(usualWidth(records));
             whole = records.stream().filter(fields -> fields.width() == width).toList();
             List<Fields> body = whole.subList(whole.size() / 2, whole.size());
             valueColumns = IntStream.range(0, width)
@@ -163,6 +168,20 @@ record TextLayout(char separator, TableHeader header, long linesAbove) {
                             .isValue())
                     .boxed()
                     .toList();
+        }
+
+        /** A summary may be longer than the wider table that ends the file. That table begins with its own names. */
+        private static Optional<Integer> widthBelowSummary(List<Fields> records) {
+            int last = records.size() - 1;
+            int width = records.get(last).width();
+            int first = last;
+            while (first > 0 && records.get(first - 1).width() == width) {
+                first--;
+            }
+            boolean isTable = width > usualWidth(records)
+                    && isNames(records.get(first).cells())
+                    && !isNames(records.get(last).cells());
+            return isTable ? Optional.of(width) : Optional.empty();
         }
 
         TextLayout layout() {

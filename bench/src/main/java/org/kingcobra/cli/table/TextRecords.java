@@ -24,7 +24,7 @@ final class TextRecords {
     private static final Splitter BLANKS = Splitter.on(CharMatcher.anyOf(" \t")).omitEmptyStrings();
     private static final Pattern COMMENT = Pattern.compile("[#%]+(\\s.*)?|%%.*", Pattern.DOTALL);
     private static final Pattern DECORATION = Pattern.compile(
-            "#(group|datatype|default),.*|(?=.*---)[-+|:,;= \t]+|\\(\\d+ rows?( affected)?\\)|\\d+ rows? (in set|selected).*");
+            "#(group|datatype|default),.*|(?=.*---|\\|.*--)[-+|:,;= \t]+|\\(\\d+ rows?( affected)?\\)|\\d+ rows? (in set|selected).*");
 
     /** Gives the next line, or nothing at the end. */
     interface Lines {
@@ -77,7 +77,7 @@ final class TextRecords {
     }
 
     private static boolean isDecoration(String line) {
-        return (line.startsWith("#") || line.contains("---") || line.contains(" row"))
+        return (line.startsWith("#") || line.contains("--") || line.contains(" row"))
                 && DECORATION.matcher(line).matches();
     }
 

@@ -79,6 +79,7 @@ class PaymentExportsTest {
                 "from,to,amount\na,b,$5\nb,c,€5\n",
                 "from,to,amount\na,b,5 USD\nb,c,5 EUR\n",
                 "from,to,amount\na,b,12.00\nb,c,JPY 1600\n",
+                "chain,from,to,value\nethereum,a,b,5\npolygon,b,c,6\n",
                 "from,to,amount,valuta\na,b,5,SEK\nb,c,5,NOK\n",
                 "from,to,value,asset\na,b,5,gold\nb,c,5,silver\n",
                 "from,to,value,token_address\na,b,5,0xaa\nb,c,5,\n",
@@ -165,6 +166,7 @@ class PaymentExportsTest {
                 "#source,target\n1,2\n2,3\n",
                 " src | dst | amount \n-----+-----+--------\n   1 |   2 |      1\n   2 |   3 |      1\n(2 rows)\n\n",
                 "+-----+-----+\n| src | dst |\n+-----+-----+\n|   1 |   2 |\n|   2 |   3 |\n+-----+-----+\n2 rows in set (0.00 sec)\n",
+                "| from | to |\n|:--|--:|\n| 1 | 2 |\n| 2 | 3 |\n",
                 "sep=;\nfrom;to;amount\n=\"1\";=\"2\";1\n2;3;1\n",
                 "from,to,amount\n1,2,1\nto,amount,from\n3,1,2\n",
                 "Report,,\nMonth,March,\n,,\nfrom,to,amount\n1,2,1\n2,3,1\n",
@@ -184,6 +186,9 @@ class PaymentExportsTest {
                 "%%MatrixMarket matrix coordinate pattern symmetric/3 3 1/2 1|--columns 1,2",
                 "Source,Target,Type/1,2,Undirected|--columns",
                 "from,to,sats/a,b,5|--columns amount=NAME",
+                "tx,from,to,amount,entry/1,a,b,5,debit/1,a,b,5,credit|--where 'entry!=credit'",
+                "from,to,amount,type/a,b,5,payment/a,b,5,refund|--where 'type!=refund'",
+                "Type,From,To,Amount (total)/Charge,a,b,+ $5.00|--where 'Type!=Charge'",
                 "from,to,wei/a,b,0x1bc16d674ec80000|--columns amount=NAME",
                 "buyer,seller,price,quantity/a,b,5,2|--columns amount=NAME",
                 "from,to,net,discount amount/a,b,5,2|--columns amount=NAME",
@@ -296,6 +301,19 @@ class PaymentExportsTest {
                 "03/13/2025","09:00:00","PST","F","Payment","Completed","USD","2,100.00","-61.20","2,038.80","Firm","this account"
                 "03/14/2025","10:00:00","PST","S","Payment","Completed","USD","-45.25","0.00","-45.25","this account","Shop"
                 """,
+                """
+                Description,,Summary Amt.
+                Beginning balance as of 03/01/2025,,"1,000.00"
+                Total credits,,"2,100.00"
+                Total debits,,"-45.25"
+                Ending balance as of 03/31/2025,,"3,054.75"
+                Fees,,"0.00"
+
+                Date,Description,Amount,Running Bal.
+                03/01/2025,Beginning balance as of 03/01/2025,,"1,000.00"
+                03/13/2025,"Firm","2,100.00","3,100.00"
+                03/14/2025,"Shop","-45.25","3,054.75"
+                """,
                 "Date\tCounterparty\tAmount\n03-Mar-25\tFirm\t2'100.00 CR\n04-Mar-25\tShop\t45.25 DR\n",
                 "Date;Libellé;Montant\n13/03/2025;Firm;+2\u202f100,00 €\n14/03/2025;Shop;\u221245,25 €\n",
                 "Datum;Name;Betrag\n03.03.2025;Firm;2.100,00\n04.03.2025;Shop;45,25-\n"
@@ -303,6 +321,17 @@ class PaymentExportsTest {
     void theStatementsOfBanksGiveTheSameEdges(String file) throws IOException {
         assertEquals("Firm>this account:210000 this account>Shop:4525", edges(file));
         assertHas(flow(file, "--from", "2025-03-01", "--until", "2025-04-01"), "payments:2,");
+    }
+
+    @Test
+    void aShortTableBeforeAWiderOneIsNoPreamble() throws IOException {
+        assertEquals("a>b:1 b>c:6", edges("from,to,amount\na,b,1\nfrom,to,memo,amount\n" + "b,c,x,2\n".repeat(3)));
+    }
+
+    @Test
+    void theUnitClaimsNoMoreThanTheTableSays() throws IOException {
+        assertHas(flow("from,to,amount_cents,currency\na,b,500,EUR\n"), "unit:1 cents of EUR,");
+        assertHas(flow("from,to,value,token_address\na,b,0.5,0xc\n"), "unit:0.1,");
     }
 
     @Test

@@ -159,6 +159,14 @@ class ParquetTwinsIT {
         }
     }
 
+    // DuckDB stores a HUGEINT as a double
+    @Test
+    void anIdThatLostDigitsAsADoubleIsNoParty() throws SQLException {
+        String query = "select 1000000000000000001::hugeint + i as payer, 'b' as payee, 1 as amount from range(2) t(i)";
+        CommandRun run = flow(write(query, "ids.parquet", "format parquet"));
+        assertTrue(run.status() == ExitCode.FOUND_WRONG && run.err().contains("lost digits"), run::toString);
+    }
+
     @Test
     void fuseAndEquilibriumReadParquetToo() throws SQLException {
         String readings =

@@ -44,6 +44,30 @@ class FisherMarketProperties {
                 1e-12);
     }
 
+    @Property(tries = 60)
+    void aSoldOutGoodMovesNoOtherPriceAndIsJustTooDear(@ForAll @Size(12) List<@IntRange(max = 3) Integer> numbers) {
+        FisherMarket.Builder with = FisherMarket.builder(3, 3).supply(2, 0);
+        FisherMarket.Builder without = FisherMarket.builder(3, 2);
+        for (int buyer = 0; buyer < 3; buyer++) {
+            with.budget(buyer, numbers.get(buyer)).utility(buyer, 2, numbers.get(9 + buyer));
+            without.budget(buyer, numbers.get(buyer));
+            for (int good = 0; good < 2; good++) {
+                with.utility(buyer, good, numbers.get(3 + 2 * buyer + good));
+                without.utility(buyer, good, numbers.get(3 + 2 * buyer + good));
+            }
+        }
+        FisherMarket market = with.build();
+        assertEquals(
+                without.build().solveExactly().prices(),
+                market.solveExactly().prices().subList(0, 2));
+        Equilibrium<Double> result = market.solve();
+        List<Double> prices = result.prices();
+        List<Double> cheaper = List.of(prices.get(0), prices.get(1), 0.99 * prices.get(2));
+        assertEquals(
+                prices.get(2) == 0,
+                market.residuals(cheaper, result.allocation()).holds());
+    }
+
     /** The equilibrium prices are the only minimum of this dual of the Eisenberg-Gale programme. */
     private static double dual(double[] prices, double[] budgets, double[][] utilities) {
         double sum = prices[0] + prices[1] + prices[2];
