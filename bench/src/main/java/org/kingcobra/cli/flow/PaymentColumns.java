@@ -81,6 +81,7 @@ final class PaymentColumns {
             "(debits?|débit|withdrawals?)( amount| amt)?|(paid|money|value|amount) out|outflow|soll";
     private static final String CREDITS =
             "(credits?|crédit|deposits?)( amount| amt)?|(paid|money|value|amount) in|inflow|haben";
+    private static final String DIRECTIONS = "transaction type|direction|.*\\b(debit|dr|soll|af)\\b.*";
     private static final List<String> TIMES = List.of(
             "(unix |block )?time ?stamp|block time|unixts|ts",
             "date ?time",
@@ -226,7 +227,15 @@ final class PaymentColumns {
         if (has(Role.PAYER) && has(Role.PAYEE) && !isStatement()) {
             return;
         }
+        // a name that never changes may be that of the card's holder
+        List<Integer> holder = named("name").stream()
+                .filter(column ->
+                        cells(column).size() > 1 && Set.copyOf(cells(column)).size() == 1)
+                .toList();
         for (String name : COUNTERPARTIES) {
+            if (!holder.isEmpty() && named(name).equals(holder)) {
+                guess(Role.COUNTERPARTY, named("name|(transaction )?description"));
+            }
             guess(Role.COUNTERPARTY, named(name));
         }
         if (!isStatement() || has(Role.PAYER) || has(Role.PAYEE)) {
@@ -364,9 +373,28 @@ final class PaymentColumns {
         return table.kind(column) == CellKind.NUMBERS || 2 * numbers > cells.size();
     }
 
+    /** IN may be India, and credit a kind of card. So the words must agree with the signs, if the amounts have any. */
     private boolean holdsDirections(int column) {
-        List<String> cells = cells(column);
-        return !cells.isEmpty() && cells.stream().allMatch(cell -> cell.matches(OUT) || cell.matches(IN));
+        List<String> words = table.sample(column);
+        List<String> amounts = table.sample(get(Role.AMOUNT));
+        Set<Boolean> directions = new HashSet<>();
+        Set<Boolean> agreements = new HashSet<>();
+        boolean isSigned = false;
+        for (int row = 0; row < Math.min(words.size(), amounts.size()); row++) {
+            Optional<MoneyText> amount = MoneyText.of(amounts.get(row));
+            boolean isOut = words.get(row).matches(OUT);
+            if (amount.isPresent()) {
+                if (!isOut && !words.get(row).matches(IN)) {
+                    return false;
+                }
+                directions.add(isOut);
+                agreements.add(isOut == amount.get().isNegative());
+                isSigned |= amount.get().isNegative();
+            }
+        }
+        boolean isTelling = directions.size() == 2
+                || (directions.size() == 1 && names.get(column).matches(DIRECTIONS));
+        return isTelling && (!isSigned || agreements.size() == 1);
     }
 
     private List<String> cells(int column) {

@@ -334,6 +334,22 @@ class PaymentExportsTest {
         assertHas(flow("from,to,value,token_address\na,b,0.5,0xc\n"), "unit:0.1,");
     }
 
+    @ParameterizedTest
+    @CsvSource({"IN,IN,IN", "debit,credit,credit"})
+    void aColumnThatOnlyLooksLikeDirectionsDoesNotTurnSigns(String first, String second, String third)
+            throws IOException {
+        String file = "name,amount,card\nShop,-5," + first + "\nCafe,-2," + second + "\nFirm,9," + third + "\n";
+        assertEquals("Firm>this account:9 this account>Cafe:2 this account>Shop:5", edges(file));
+    }
+
+    @Test
+    void theHolderOfACardIsNoCounterparty() throws IOException {
+        assertEquals(
+                "this account>Cafe:2 this account>Shop:5",
+                edges("Name,Description,Amount\nEva,Shop,-5\nEva,Cafe,-2\n", "--columns", "counterparty=2"));
+        assertRefused("Name,Description,Amount\nEva,Shop,-5\nEva,Cafe,-2\n", "--columns counterparty=NAME");
+    }
+
     @Test
     void aBalanceIsNoPayment() throws IOException {
         CommandRun run = flow("Date,Description,Debit,Credit\n2025-03-01,Opening Balance,,900\n2025-03-02,Shop,4,\n");
