@@ -119,7 +119,7 @@ class StrangersIT {
     }
 
     @Test
-    void aMonitorThatFloodsIsBanned() throws Exception {
+    void aMonitorThatFloodsIsBannedUnlessItHasAnOperatorsKey() throws Exception {
         Identity key = Identities.generate();
         try (Intruder monitor = connect(key, Lane.MONITOR_LANE)) {
             ByteString probe = Intruder.frame(FrameKind.PROBE, ByteString.copyFrom(new byte[Long.BYTES]));
@@ -127,6 +127,13 @@ class StrangersIT {
             assertEnds(monitor);
         }
         assertFalse(isAccepted(key, Lane.MONITOR_LANE));
+        for (String name : List.of(GroupConfig.AUTHORITY, "replica-0")) {
+            try (Intruder tool = connect(config.identity(name), Lane.MONITOR_LANE)) {
+                for (int i = 0; i < 200; i++) {
+                    assertTrue(tool.isServed());
+                }
+            }
+        }
     }
 
     @Test

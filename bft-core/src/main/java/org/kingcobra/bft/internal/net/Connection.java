@@ -75,6 +75,7 @@ public final class Connection {
     private long windowBytes;
     private long frames;
     private boolean isGreeted;
+    private boolean isMonitor;
     private boolean isRefused;
     private boolean isEstablished;
     private boolean isPaused;
@@ -147,9 +148,9 @@ public final class Connection {
         return isRefused;
     }
 
-    /** Whether it has dialed in only to ask for the status. Anybody may, whatever the client policy says. */
+    /** Whether a key that is no operator's has dialed in to ask for the status. Anybody may, whatever the client policy says. */
     boolean isMonitor() {
-        return !isDialed && hello.getLane() == Lane.MONITOR_LANE;
+        return isMonitor;
     }
 
     boolean isOpen() {
@@ -303,6 +304,7 @@ public final class Connection {
         } else if (packet.kind() == FrameKind.HELLO && key != null && !isGreeted) {
             isGreeted = true;
             hello = LinkHello.parseFrom(packet.payload());
+            isMonitor = !isDialed && hello.getLane() == Lane.MONITOR_LANE && !transport.handler.isOperator(key);
             transport.greeted(this);
         } else if (!isRefused) {
             close("expected HELLO and its answer first, got " + packet.kind());

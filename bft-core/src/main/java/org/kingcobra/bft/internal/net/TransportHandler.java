@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.model.ClientId;
 
 /** What a {@link Transport} tells its owner. All methods run on the event loop and must not block. */
 public interface TransportHandler {
@@ -31,6 +32,11 @@ public interface TransportHandler {
     /** A client has sent HELLO. The handler gives the reason for a refusal, or none: once, now or later, on any thread. */
     default void admit(Connection connection, Consumer<Optional<String>> verdict) {
         verdict.accept(Optional.empty());
+    }
+
+    /** Whether the key is a replica's or the authority's. Its tools have the quotas of a client on the monitor lane. */
+    default boolean isOperator(ClientId key) {
+        return false;
     }
 
     /** A client or a monitor has dialed in. */

@@ -195,6 +195,12 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
+    public boolean isOperator(ClientId key) {
+        return configurations().newest().seatOf(key) >= 0
+                || configurations().newest().isAuthorityKey(key);
+    }
+
+    @Override
     public void clientOpened(Connection connection) {
         sessions.open(connection);
     }
