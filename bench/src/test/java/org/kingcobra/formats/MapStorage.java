@@ -44,4 +44,13 @@ final class MapStorage implements Storage {
 
     @Override
     public void quarantine(String file) {}
+
+    @Override
+    public Outcome setAside(String reason, long lastSequence) {
+        files.clear();
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public void discardSetAside(long sequence) {}
 }

@@ -57,7 +57,9 @@ public interface ReplicaMetrics {
         BUSY_ANSWERS,
         LEADER_CHANGES,
         STATE_TRANSFERS,
-        DIVERGENCES
+        DIVERGENCES,
+        /** Files that it found damaged or gone, and replaces. A log that it sets aside counts once. */
+        DAMAGED_FILES
     }
 
     /** What has a current value. */

@@ -102,6 +102,7 @@ public final class ReplicaMeters implements MeterBinder {
             case LEADER_CHANGES -> "Times that another replica became the leader";
             case STATE_TRANSFERS -> "States taken from peers";
             case DIVERGENCES -> "Checkpoints that differed from those of a quorum";
+            case DAMAGED_FILES -> "Files that were found damaged, and are replaced";
         };
     }
 

@@ -12,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.state.ArchiveStore;
 
@@ -169,6 +170,22 @@ public final class SimDisk implements Storage {
     @Override
     public void quarantine(String file) {
         archived.remove(file);
+    }
+
+    /** Only {@code recover} reads such files again, so the simulated disk forgets them. */
+    @Override
+    public Outcome setAside(String reason, long lastSequence) {
+        if (!takesWrites()) {
+            return full ? Outcome.NO_SPACE : Outcome.FAILED;
+        }
+        written = new TreeMap<>();
+        synced = new TreeMap<>();
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public void discardSetAside(long sequence) {
+        // They were forgotten when they were moved.
     }
 
     /** Makes safe what was written so far, and says so later; never, if there is a crash before. A failing disk is asked again. */

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +35,12 @@ public final class FileStorage implements Storage, AutoCloseable {
     /** Zeros are written ahead only where there is room for so many times as much. */
     private static final int PLENTY = 64;
 
+    /** Room for two folders and the note beside files that are set aside. */
+    private static final int NOTE_BYTES = 16 << 10;
+
     private final ReplicaFolder folder;
     private final ArchiveFolder archive;
+    private final SetAsideFolder setAside;
     private final long bytesMax;
     private final Thread thread;
 
@@ -74,6 +79,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private FileStorage(Path name, ReplicaFolder folder, long bytesMax) throws IOException {
         this.folder = folder;
         this.archive = new ArchiveFolder(name);
+        this.setAside = new SetAsideFolder(name.toAbsolutePath());
         this.bytesMax = bytesMax;
         folder.files().forEach((file, found) -> files.put(file, new Content(found)));
         thread = new Thread(this::run, "kingcobra-log-" + name.getFileName());
@@ -181,6 +187,50 @@ public final class FileStorage implements Storage, AutoCloseable {
         archive.quarantine(file);
     }
 
+    /** Waits until everything queued is written, and then moves the files itself. */
+    @Override
+    public Outcome setAside(String reason, long lastSequence) {
+        lock.lock();
+        try {
+            awaitWritten();
+            if (!takesMore()) {
+                return Outcome.FAILED;
+            }
+            if (look() < NOTE_BYTES) {
+                return Outcome.NO_SPACE;
+            }
+            Path target = setAside.begin(reason, lastSequence);
+            for (Content content : files.values()) {
+                folder.forget(content.file);
+            }
+            files.clear();
+            setAside.finish(target);
+            return Outcome.WRITTEN;
+        } catch (IOException e) {
+            failure = Optional.of(e);
+            throw new UncheckedIOException("cannot move the files aside: " + e, e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void discardSetAside(long sequence) {
+        lock.lock();
+        try {
+            queue.add(() -> setAside.discard(sequence));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void awaitWritten() {
+        while ((isWriting || !queue.isEmpty()) && takesMore()) {
+            hasWork.signal();
+            hasWritten.awaitUninterruptibly();
+        }
+    }
+
     private boolean takesMore() {
         return failure.isEmpty() && !isClosing;
     }
@@ -241,10 +291,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     public ByteString read(String file) {
         lock.lock();
         try {
-            while ((isWriting || !queue.isEmpty()) && takesMore()) {
-                hasWork.signal();
-                hasWritten.awaitUninterruptibly();
-            }
+            awaitWritten();
             Content content = files.get(file);
             return content == null ? ByteString.EMPTY : content.file.read(content.end);
         } finally {

@@ -97,4 +97,14 @@ public final class ReadOnlyStorage implements Storage {
     public void quarantine(String file) {
         // the reader gets an exception, and the file stays as it is
     }
+
+    @Override
+    public Outcome setAside(String reason, long lastSequence) {
+        return Outcome.FAILED;
+    }
+
+    @Override
+    public void discardSetAside(long sequence) {
+        // A reader changes no file.
+    }
 }

@@ -48,13 +48,25 @@ final class Recovery {
         this.snapshots = new SnapshotFiles(storage, settings.owner());
         this.files = LogFiles.numbers(storage, LogFiles.SEGMENT);
         for (long index : files) {
-            ReadSegment.read(storage.read(LogFiles.name(LogFiles.SEGMENT, index)), settings.owner(), index)
-                    .ifPresent(segment -> readable.put(index, segment));
+            ByteString bytes = storage.read(SegmentWriter.file(index));
+            ReadSegment.read(bytes, settings.owner(), index).ifPresent(segment -> readable.put(index, segment));
+            SegmentHeader.of(bytes).ifPresent(header -> requireOwn(header.owner(), SegmentWriter.file(index)));
+        }
+        for (long sequence : snapshots.sequences()) {
+            SnapshotFiles.header(storage, sequence)
+                    .ifPresent(header -> requireOwn(header.getOwner(), SnapshotFiles.name(sequence)));
         }
         readable.values().forEach(segment -> requireKnownFormat(segment.header()));
         this.marked = readable.values().stream()
                 .mapToLong(segment -> segment.header().marked())
                 .reduce(new SyncMarks(storage).highest(), Math::max);
+    }
+
+    /** A log that went on beside another's files would delete them as leftovers. */
+    private void requireOwn(ByteString owner, String file) {
+        if (!owner.equals(settings.owner())) {
+            lose(file + " belongs to another replica, group or history");
+        }
     }
 
     /** A newer log is not damaged. Taking it for damaged would discard its votes. */
@@ -73,11 +85,14 @@ final class Recovery {
     Result read() {
         Optional<Recovered.Snapshot> snapshot = snapshots.readNewest();
         if (readable.isEmpty()) {
-            boolean wasSynced = marked > 0 || snapshot.isPresent();
-            return nothing(wasSynced ? Damage.DAMAGED : Damage.EMPTY, "expected a log, found none", snapshot);
+            boolean wasSynced = marked > 0 || snapshot.isPresent() || loss.isPresent();
+            return nothing(
+                    wasSynced ? Damage.DAMAGED : Damage.EMPTY,
+                    loss.orElse("its log is missing or unreadable"),
+                    snapshot);
         }
         Optional<Long> begin = latest().map(segment -> segment.header().begin());
-        begin.ifPresentOrElse(this::readFrom, () -> lose("expected the segment that the log begins with"));
+        begin.ifPresentOrElse(this::readFrom, () -> lose("the first segment of its log is missing or damaged"));
         return loss.isPresent() ? nothing(Damage.DAMAGED, loss.get(), snapshot) : intact(begin.orElseThrow(), snapshot);
     }
 
@@ -174,7 +189,7 @@ final class Recovery {
     private long takeRecord(ByteString record) {
         Optional<LogRecord> entry = LogRecordCodec.decode(record);
         if (entry.isEmpty()) {
-            lose("expected a record in or after frame " + chain.position());
+            lose("its log holds a malformed record in or after frame " + chain.position());
             return 0;
         }
         records.add(entry.get());
@@ -190,7 +205,8 @@ final class Recovery {
     private void judgeEnd(ReadSegment end) {
         isTorn = !end.endsClean() || !files.tailSet(end.header().index(), false).isEmpty();
         if (chain.position() < marked) {
-            lose("expected the log up to frame " + marked + ", which was synced, found it up to " + chain.position());
+            lose("its log ends at frame " + chain.position() + " but was synced up to frame " + marked
+                    + ": it is damaged, or was copied while the replica ran");
         }
     }
 

@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.FolderLock;
 
 /** A replica's folder, locked while it is open. One thread writes. */
 final class ReplicaFolder implements Closeable {
-    private static final String LOCK = "lock";
+    static final String LOCK = "lock";
 
     private static final int BUFFER_BYTES = 1 << 20;
 
@@ -191,6 +191,13 @@ final class ReplicaFolder implements Closeable {
         } else {
             file.delete();
         }
+    }
+
+    /** The file is about to leave the folder. */
+    void forget(GrowingFile file) throws IOException {
+        unsynced.remove(file);
+        hints.remove(file);
+        file.close(false);
     }
 
     /** A file shrinks only after its new name is on disk. Else a crash could bring a part of it back. */

@@ -5,6 +5,7 @@ import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -98,15 +99,59 @@ public final class ReplicaLog {
      * {@link #beginIncarnation incarnation begins}.
      */
     public static Opened open(Storage storage, LogSettings settings) {
-        Recovery.Result found = new Recovery(storage, settings).read();
-        return new Opened(new ReplicaLog(storage, settings, found), found.recovered());
+        return read(storage, settings).open();
+    }
+
+    /** Reads a replica's files, and changes none. */
+    public static Unopened read(Storage storage, LogSettings settings) {
+        return new Unopened(storage, settings);
+    }
+
+    /** A log that was read. Opening it deletes what a crash has left over, so a replica first judges what it holds. */
+    public static final class Unopened {
+        private final Storage storage;
+        private final LogSettings settings;
+        private final Recovery.Result found;
+
+        private Unopened(Storage storage, LogSettings settings) {
+            this.storage = storage;
+            this.settings = settings;
+            this.found = new Recovery(storage, settings).read();
+        }
+
+        public Recovered recovered() {
+            return found.recovered();
+        }
+
+        /** The files of snapshots that are newer than the newest intact one. */
+        public List<String> damagedSnapshots() {
+            long intact =
+                    recovered().snapshot().map(Recovered.Snapshot::sequence).orElse(-1L);
+            return found.snapshots().sequences().tailSet(intact, false).stream()
+                    .map(SnapshotFiles::name)
+                    .toList();
+        }
+
+        public Opened open() {
+            return new Opened(new ReplicaLog(storage, settings, found), found.recovered());
+        }
     }
 
     /** What a log holds. Unlike {@link #open}, this changes no file. */
     public static Recovered inspect(Storage storage, ByteString owner) {
-        return new Recovery(storage, new LogSettings(owner, ~Frame.OPENING, LogSettings.SEGMENT_BYTES))
-                .read()
+        return read(storage, new LogSettings(owner, ~Frame.OPENING, LogSettings.SEGMENT_BYTES))
                 .recovered();
+    }
+
+    /**
+     * Begins the log of a replica's first incarnation at a checkpoint, in an empty storage. The log is cut for it, so a replica
+     * that loses this state never goes on from an empty one. The storage is to be synced afterwards.
+     */
+    public static Storage.Outcome seed(Storage storage, LogSettings settings, Recovered.Snapshot state) {
+        ReplicaLog log = open(storage, settings).log();
+        Storage.Outcome outcome = log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE);
+        outcome = outcome == Storage.Outcome.WRITTEN ? log.checkpoint(state) : outcome;
+        return outcome == Storage.Outcome.WRITTEN ? log.cut(Optional.of(state.checkpoint())) : outcome;
     }
 
     /** Where the replica's state keeps its old blocks. */
@@ -328,6 +373,7 @@ public final class ReplicaLog {
         });
         if (!arrived.isEmpty()) {
             dropOldSnapshots();
+            storage.discardSetAside(syncedSnapshots.lastKey());
         }
     }
 

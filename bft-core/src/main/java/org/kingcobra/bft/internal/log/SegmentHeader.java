@@ -60,6 +60,13 @@ record SegmentHeader(
         return header.build().toByteString();
     }
 
+    /** The header that a segment's file begins with, if it is intact. */
+    static Optional<SegmentHeader> of(ByteString segment) {
+        return Frame.at(segment, 0, Frame.OPENING)
+                .filter(frame -> frame.kind() == Frame.FrameKind.SEGMENT)
+                .flatMap(frame -> decode(frame.payload()));
+    }
+
     static Optional<SegmentHeader> decode(ByteString payload) {
         try {
             SegmentProto header = SegmentProto.parseFrom(payload);

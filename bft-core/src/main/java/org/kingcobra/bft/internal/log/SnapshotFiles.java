@@ -238,7 +238,7 @@ final class SnapshotFiles {
         Optional<Recovered.Snapshot> newest = Optional.empty();
         for (long sequence : sequences().descendingSet()) {
             List<Frame> head = frames(name(sequence));
-            Optional<SnapshotProto> header = head.stream().findFirst().flatMap(this::header);
+            Optional<SnapshotProto> header = ownHeader(head);
             if (header.isPresent() && newest.isEmpty()) {
                 newest = read(sequence, header.get(), head);
             }
@@ -247,6 +247,12 @@ final class SnapshotFiles {
             }
         }
         return newest;
+    }
+
+    /** One snapshot, if it is intact. */
+    Optional<Recovered.Snapshot> read(long sequence) {
+        List<Frame> head = frames(name(sequence));
+        return ownHeader(head).flatMap(header -> read(sequence, header, head));
     }
 
     private Optional<Recovered.Snapshot> read(long sequence, SnapshotProto header, List<Frame> head) {
@@ -296,13 +302,24 @@ final class SnapshotFiles {
         }
     }
 
-    private Optional<SnapshotProto> header(Frame opening) {
+    private Optional<SnapshotProto> ownHeader(List<Frame> head) {
+        return head.stream()
+                .findFirst()
+                .flatMap(SnapshotFiles::header)
+                .filter(header -> header.getOwner().equals(owner));
+    }
+
+    /** What a snapshot's file begins with, if that is intact. It may be of any owner. */
+    static Optional<SnapshotProto> header(Storage storage, long sequence) {
+        return Frame.at(storage.read(name(sequence)), 0, Frame.OPENING).flatMap(SnapshotFiles::header);
+    }
+
+    private static Optional<SnapshotProto> header(Frame opening) {
         if (opening.kind() != FrameKind.SNAPSHOT) {
             return Optional.empty();
         }
         try {
-            return Optional.of(SnapshotProto.parseFrom(opening.payload()))
-                    .filter(header -> header.getOwner().equals(owner));
+            return Optional.of(SnapshotProto.parseFrom(opening.payload()));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }

@@ -47,4 +47,17 @@ public interface Storage {
 
     /** Takes a damaged file out of the archive. */
     void quarantine(String file);
+
+    /**
+     * Moves all {@link #files} out of the log's sight, and keeps them for {@code kingcobra recover}. It returns when that is
+     * on disk, and a crash leaves all of them in one place or the other. The archive stays where it is.
+     *
+     * @param reason for the operator
+     * @param lastSequence the highest batch that the files know of; {@link Long#MAX_VALUE} if nothing can replace them
+     * @return {@link Outcome#NO_SPACE} if nothing was moved
+     */
+    Outcome setAside(String reason, long lastSequence);
+
+    /** The state after this batch is on disk. Deletes the files that were set aside and know of no later batch. */
+    void discardSetAside(long sequence);
 }

@@ -9,11 +9,13 @@ import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.log.LogSalvage;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.Recovered.Cut;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
+import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.order.Certificate;
@@ -30,40 +32,88 @@ import org.kingcobra.bft.state.Page;
  * With what a replica starts: what its storage holds, judged (rule 10).
  *
  * @param snapshot the state of the checkpoint that it starts at, for others
+ * @param repairs what it has done about damaged files, each as a sentence without its subject
  */
 public record Boot(
         Incarnation incarnation,
         ReplicaHost host,
         Optional<ReplicaLog> log,
         WriteBarrier barrier,
-        Optional<Snapshot> snapshot) {
+        Optional<Snapshot> snapshot,
+        List<String> repairs) {
 
     /**
-     * Reads the storage; none where its disk has no room for the first record, to be tried again.
+     * Reads the storage. If votes may be missing from it, its files are set aside and a new incarnation begins. The result is
+     * empty while the disk has no room for that.
      *
      * @param nonce of the incarnation that begins if earlier votes may have been forgotten
      * @throws GroupStartException if the services do not fit an intact snapshot. Log and snapshot stay as they are
      */
     public static Optional<Boot> from(
             Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Digest nonce) {
-        ReplicaLog.Opened opened = ReplicaLog.open(storage, settings);
-        Optional<Restored> restored = opened.recovered()
+        ReplicaLog.Unopened found = ReplicaLog.read(storage, settings);
+        Optional<String> distrust = reasonForAmnesia(storage, found.recovered(), durability);
+        Optional<Restored> restored = found.recovered()
                 .snapshot()
-                .filter(stored ->
-                        FirstBoot.decide(storage, opened.recovered(), durability) == FirstBoot.Start.CONTINUED)
+                .filter(stored -> distrust.isEmpty())
                 .flatMap(stored -> restore(stored, parts));
+        if (distrust.isPresent()
+                || !isCovered(
+                        found.recovered().cut(),
+                        restored.map(state -> state.snapshot().checkpoint()))) {
+            return amnesiac(
+                    storage,
+                    settings,
+                    durability,
+                    parts,
+                    new Amnesia(nonce, distrust.orElse("no quorum has signed its snapshot")));
+        }
+        List<String> repairs = found.damagedSnapshots().stream()
+                .map(file -> "has deleted the damaged file " + file + ", and replays its log from an older state")
+                .toList();
+        ReplicaLog.Opened opened = found.open();
         return switch (FirstBoot.start(storage, opened, durability)) {
             case REFUSED -> Optional.empty();
-            case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, parts, Digest.ZERO));
-            case CONTINUED ->
-                goOn(opened, restored, durability, parts).or(() -> forget(opened.log(), durability, parts, nonce));
-            case AMNESIAC -> forget(opened.log(), durability, parts, nonce);
+            case FIRST_INCARNATION -> Optional.of(begin(opened.log(), durability, parts, Digest.ZERO, List.of()));
+            case CONTINUED -> Optional.of(goOn(opened, restored, durability, parts, repairs));
+            case AMNESIAC -> throw new IllegalStateException("expected files that were judged to hold all votes");
         };
+    }
+
+    /**
+     * Why a replica begins a new incarnation.
+     *
+     * @param reason a clause that can follow "because"
+     */
+    public record Amnesia(Digest nonce, String reason) {}
+
+    /** Sets the files aside, and begins a new incarnation. The result is empty while the disk has no room for that. */
+    public static Optional<Boot> amnesiac(
+            Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Amnesia amnesia) {
+        boolean hasLog = LogSalvage.hasLog(storage);
+        if (hasLog
+                && storage.setAside(amnesia.reason(), new LogSalvage(storage).lastSequence(settings.owner()))
+                        != Storage.Outcome.WRITTEN) {
+            return Optional.empty();
+        }
+        List<String> repairs = hasLog
+                ? List.of(
+                        "distrusts its files, because " + amnesia.reason() + ". It has moved them to the folder "
+                                + SetAsideFolder.NAME
+                                + ", and asks its peers for the state. If 'kingcobra status' says that too few replicas vote, run 'kingcobra recover'")
+                : List.of();
+        ReplicaLog log = ReplicaLog.open(storage, settings).log();
+        boolean isWritten = durability == Durability.MEMORY
+                || log.beginIncarnation(amnesia.nonce().bytes(), durability) == Storage.Outcome.WRITTEN;
+        return isWritten ? Optional.of(begin(log, durability, parts, amnesia.nonce(), repairs)) : Optional.empty();
     }
 
     /** Why a replica would start from this storage as an amnesiac; empty if it would not. Changes no file. */
     public static Optional<String> reasonForAmnesia(Storage storage, ByteString owner, Durability durability) {
-        Recovered found = ReplicaLog.inspect(storage, owner);
+        return reasonForAmnesia(storage, ReplicaLog.inspect(storage, owner), durability);
+    }
+
+    private static Optional<String> reasonForAmnesia(Storage storage, Recovered found, Durability durability) {
         if (FirstBoot.decide(storage, found, durability) != FirstBoot.Start.AMNESIAC) {
             return isCovered(found.cut(), found.snapshot().map(Recovered.Snapshot::checkpoint))
                     ? Optional.empty()
@@ -73,7 +123,8 @@ public record Boot(
                 switch (found.damage()) {
                     case EMPTY -> "it has no log";
                     case DAMAGED -> found.reason();
-                    case NOTHING, TORN_TAIL -> "only mode DURABLE, or ASYNC after close(), keeps all its votes";
+                    case NOTHING, TORN_TAIL ->
+                        "it was not stopped in good order, and only mode DURABLE keeps all votes through a crash";
                 });
     }
 
@@ -85,32 +136,28 @@ public record Boot(
     public long highestSequence() {
         long highest = host.sequence();
         for (LogRecord entry : incarnation.records()) {
-            boolean isVote = entry instanceof LogRecord.Wrote;
-            highest = isVote
-                    ? Math.max(highest, ((LogRecord.Wrote) entry).write().slot().sequence())
-                    : highest;
+            highest = Math.max(highest, LogSalvage.sequenceOf(entry));
         }
         return highest;
     }
 
-    private static Optional<Boot> forget(ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce) {
-        boolean isWritten = durability == Durability.MEMORY
-                || log.beginIncarnation(nonce.bytes(), durability) == Storage.Outcome.WRITTEN;
-        return isWritten ? Optional.of(begin(log, durability, parts, nonce)) : Optional.empty();
-    }
-
-    private static Boot begin(ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce) {
+    private static Boot begin(
+            ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce, List<String> repairs) {
         return new Boot(
                 Incarnation.amnesiac(parts.replica().membership().size().n(), nonce),
                 parts.newHost().get(),
                 durability == Durability.MEMORY ? Optional.empty() : Optional.of(log),
                 new WriteBarrier(log, durability),
-                Optional.empty());
+                Optional.empty(),
+                repairs);
     }
 
-    /** Empty if the state for which the log was cut is lost. The votes after an older state are unknown. */
-    private static Optional<Boot> goOn(
-            ReplicaLog.Opened opened, Optional<Restored> restored, Durability durability, ReplicaConfig parts) {
+    private static Boot goOn(
+            ReplicaLog.Opened opened,
+            Optional<Restored> restored,
+            Durability durability,
+            ReplicaConfig parts,
+            List<String> repairs) {
         Recovered recovered = opened.recovered();
         Digest nonce = recovered
                 .incarnation()
@@ -120,9 +167,7 @@ public record Boot(
                 .orElse(Digest.ZERO);
         WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
         Optional<Snapshot> snapshot = restored.map(Restored::snapshot);
-        if (!isCovered(recovered.cut(), snapshot.map(Snapshot::checkpoint))) {
-            return Optional.empty();
-        }
+
         ReplicaHost started = restored.map(Restored::host).orElseGet(parts.newHost());
         Incarnation incarnation = new Incarnation(
                 nonce,
@@ -130,14 +175,14 @@ public record Boot(
                 Rosters.next(started),
                 snapshot.map(Snapshot::checkpoint),
                 recovered.records());
-        return Optional.of(new Boot(incarnation, started, Optional.of(opened.log()), barrier, snapshot));
+        return new Boot(incarnation, started, Optional.of(opened.log()), barrier, snapshot, repairs);
     }
 
     private record Restored(ReplicaHost host, Snapshot snapshot) {}
 
     /**
      * The state of a snapshot that is what a quorum has signed. If the services do not fit such a snapshot, every replica's
-     * will not. Amnesia would then delete all logs of the group, so the start is refused instead.
+     * will not. Amnesia would then stop the whole group, so the start is refused instead.
      */
     private static Optional<Restored> restore(Recovered.Snapshot stored, ReplicaConfig parts) {
         Certificate checkpoint = stored.checkpoint();

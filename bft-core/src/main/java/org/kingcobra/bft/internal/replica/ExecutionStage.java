@@ -262,7 +262,11 @@ final class ExecutionStage {
 
         @Override
         public void warn(TransferEffect.Warn effect) {
-            around.warn(effect.what());
+            if (effect.isDamage()) {
+                around.damaged(effect.what());
+            } else {
+                around.warn(effect.what());
+            }
         }
 
         @Override

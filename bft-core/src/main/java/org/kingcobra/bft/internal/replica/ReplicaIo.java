@@ -50,6 +50,9 @@ public interface ReplicaIo {
     /** Trouble for the operator's log, as a sentence without its subject. */
     default void warn(String what) {}
 
+    /** A damaged file was found, and is being replaced. The text is for the operator's log, as a sentence without its subject. */
+    default void damaged(String what) {}
+
     /**
      * At the start, and when either argument changes. Links of a key that has left the table must be closed.
      *

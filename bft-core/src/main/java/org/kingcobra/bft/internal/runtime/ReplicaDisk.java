@@ -106,6 +106,17 @@ final class ReplicaDisk {
         }
 
         @Override
+        public Outcome setAside(String reason, long lastSequence) {
+            files.clear();
+            return Outcome.WRITTEN;
+        }
+
+        @Override
+        public void discardSetAside(long sequence) {
+            // Nothing outlives the process, so nothing was kept.
+        }
+
+        @Override
         public Outcome append(String file, ByteString bytes) {
             files.merge(file, bytes, ByteString::concat);
             return Outcome.WRITTEN;

@@ -114,6 +114,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         long known = start.highestSequence();
         shell.goesOnAfter(known == 0 ? 0 : known + 1);
         shell.monitor.reached(StateTime.of(start.host()));
+        start.repairs().forEach(this::damaged);
         node = new ReplicaNode(parts, this, start);
         validation = new HostValidation(envelopes, () -> node.host());
     }
@@ -244,7 +245,9 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         }
         LOG.warn("replica {} starts again from its log: {}", seat, cause.getMessage());
         node.stop();
-        node = new ReplicaNode(parts, this, disk.start(parts));
+        Boot start = disk.start(parts);
+        start.repairs().forEach(this::damaged);
+        node = new ReplicaNode(parts, this, start);
         node.start(nowMicros());
     }
 
@@ -434,6 +437,11 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     @Override
     public void warn(String what) {
         LOG.warn("replica {} {}", seat, what);
+    }
+
+    @Override
+    public void damaged(String what) {
+        shell.monitor.damaged(what);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
+import java.util.logging.Level;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
@@ -158,6 +159,12 @@ final class ReplicaMonitor implements ReplicaMetrics {
     void restored(long sequence) {
         add(Count.STATE_TRANSFERS, 1);
         LOG.info("replica {} goes on from the state of others after batch {}", seat, sequence);
+    }
+
+    /** From any thread. The text is a sentence without its subject. */
+    void damaged(String what) {
+        add(Count.DAMAGED_FILES, 1);
+        LOG.warn("replica {} {}", seat, what);
     }
 
     void diverged(long sequence) {

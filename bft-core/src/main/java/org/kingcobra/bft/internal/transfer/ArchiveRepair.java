@@ -103,7 +103,9 @@ final class ArchiveRepair {
     private boolean reportLost() {
         List<Digest> lost = archive.takeLost();
         for (Digest root : lost) {
-            effects.accept(new TransferEffect.Warn("found archive file " + root + " damaged or gone; check its disk"));
+            effects.accept(new TransferEffect.Warn(
+                    "found archive file " + root + " damaged or gone, and fetches it again: check its disk",
+                    /* isDamage= */ true));
         }
         return !lost.isEmpty();
     }
@@ -143,10 +145,10 @@ final class ArchiveRepair {
     private void fetch(long nowMicros) {
         if (nowMicros >= warnMicros) {
             warnMicros = nowMicros + WARNING_MICROS;
-            effects.accept(
-                    new TransferEffect.Warn(
-                            "lacks at least " + missing.size() + " archive files, such as " + missing.firstKey()
-                                    + ", and executes nothing until its peers have sent them; if none has them, restore them from a backup and restart"));
+            effects.accept(new TransferEffect.Warn(
+                    "lacks at least " + missing.size() + " archive files, such as " + missing.firstKey()
+                            + ", and executes nothing until its peers have sent them; if none has them, run 'kingcobra recover' on a backup",
+                    /* isDamage= */ false));
         }
         peers.forEach((seat, peer) -> {
             if (nowMicros >= peer.askMicros) {

@@ -46,8 +46,12 @@ public sealed interface TransferEffect {
         }
     }
 
-    /** The operator should hear of this. */
-    record Warn(String what) implements TransferEffect {
+    /**
+     * The operator should hear of this.
+     *
+     * @param isDamage whether it is about a file that was here, and is damaged or gone
+     */
+    record Warn(String what, boolean isDamage) implements TransferEffect {
         @Override
         public void visit(Visitor visitor) {
             visitor.warn(this);

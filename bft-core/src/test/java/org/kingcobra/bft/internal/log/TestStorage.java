@@ -1,6 +1,9 @@
 package org.kingcobra.bft.internal.log;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -13,6 +16,7 @@ public final class TestStorage implements Storage {
     private final TreeMap<String, ByteString> archived = new TreeMap<>();
 
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
+    public final List<SetAside> setAside = new ArrayList<>();
     private long roomBytes = Long.MAX_VALUE;
     private boolean failsHalfWay;
 
@@ -122,4 +126,23 @@ public final class TestStorage implements Storage {
     public void quarantine(String file) {
         archived.remove(file);
     }
+
+    @Override
+    public Outcome setAside(String reason, long lastSequence) {
+        if (roomBytes < reason.length()) {
+            return Outcome.NO_SPACE;
+        }
+        setAside.add(new SetAside(reason, lastSequence, new TreeMap<>(files)));
+        files.clear();
+        synced.clear();
+        return Outcome.WRITTEN;
+    }
+
+    @Override
+    public void discardSetAside(long sequence) {
+        setAside.removeIf(kept -> kept.lastSequence() <= sequence);
+    }
+
+    /** Files that were moved aside together. */
+    public record SetAside(String reason, long lastSequence, SortedMap<String, ByteString> files) {}
 }

@@ -2,11 +2,16 @@ package org.kingcobra.bft.internal.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
@@ -14,6 +19,7 @@ import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.log.TestStorage;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;
@@ -266,5 +272,56 @@ class BootTest {
         seat.disk.files().forEach(seat.disk::delete);
         begun().checkpoint(genuine);
         assertEquals(4, startAgain().host().sequence());
+    }
+
+    @Test
+    void aDamagedLogIsSetAsideWholeUntilACheckpointCoversIt() {
+        run(11);
+        rot(newest(SEGMENT));
+        Map<String, ByteString> before = Maps.toMap(seat.disk.files(), seat.disk::read);
+
+        Boot start = startAgain();
+
+        assertAmnesiac(start);
+        assertEquals(List.of(before), Lists.transform(seat.disk.setAside, TestStorage.SetAside::files));
+        assertEquals(11, seat.disk.setAside.get(0).lastSequence());
+        assertTrue(start.repairs().get(0).contains("set-aside"), start.repairs()::toString);
+    }
+
+    @Test
+    void theFilesOfAnotherOwnerAreSetAsideForGood() {
+        run(11);
+        Set<String> before = seat.disk.files();
+        ReplicaLog.LogSettings other = new ReplicaLog.LogSettings(ByteString.copyFromUtf8("another"), 7, 1 << 20);
+
+        assertAmnesiac(Boot.from(seat.disk, other, Durability.DURABLE, seat.parts(), seat.nonce())
+                .orElseThrow());
+
+        assertEquals(before, seat.disk.setAside.get(0).files().keySet());
+        assertEquals(Long.MAX_VALUE, seat.disk.setAside.get(0).lastSequence());
+    }
+
+    @Test
+    void aDamagedSnapshotThatTheLogReplacesIsReported() {
+        run(19);
+        String damaged = newest(SNAPSHOT);
+        rot(damaged);
+
+        assertEquals(
+                1,
+                startAgain().repairs().stream()
+                        .filter(repair -> repair.contains(damaged))
+                        .count());
+        assertEquals(List.of(), seat.disk.setAside);
+    }
+
+    @Test
+    void aFirstBootTokenBesideALostLogDoesNotSurviveTheAmnesia() {
+        run(3);
+        files(SEGMENT).forEach(seat.disk::delete);
+        FirstBoot.init(seat.disk);
+
+        assertAmnesiac(startAgain());
+        assertNotEquals(Digest.ZERO, startAgain().incarnation().nonce());
     }
 }

@@ -1,0 +1,118 @@
+package org.kingcobra.bft.internal.log;
+
+import com.google.common.collect.Maps;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The files that a replica has distrusted. Each time has a subfolder {@code set-aside/N}, with a note that says why.
+ * The subfolder is called {@code N.moving} until all files are in it, so a crash in between is finished at the next start.
+ */
+public final class SetAsideFolder {
+    /** The name within a replica's folder. */
+    public static final String NAME = "set-aside";
+
+    private static final String MOVING = ".moving";
+    private static final String NOTE = "why.txt";
+    private static final String UNTIL = "These files are deleted once the replica has a stable checkpoint of batch ";
+    private static final Pattern COVERED_AT = Pattern.compile("(?m)^" + UNTIL + "(\\d{1,18}) or later\\.$");
+
+    private final Path replica;
+    private final Path path;
+
+    /** The last batch of each subfolder that a checkpoint can replace. Only the thread that writes uses it after the start. */
+    private final TreeMap<Path, Long> replaceable = new TreeMap<>();
+
+    /** Finishes a move that a crash has interrupted. The replica's folder must be locked. */
+    SetAsideFolder(Path replica) throws IOException {
+        this.replica = replica;
+        this.path = replica.resolve(NAME);
+        for (Path folder : in(replica)) {
+            if (folder.toString().endsWith(MOVING)) {
+                finish(folder);
+            } else {
+                readNote(folder);
+            }
+        }
+    }
+
+    /** The subfolders of a replica's folder that hold such files, by name. */
+    public static List<Path> in(Path replica) throws IOException {
+        if (!Files.isDirectory(replica.resolve(NAME))) {
+            return List.of();
+        }
+        try (Stream<Path> folders = Files.list(replica.resolve(NAME))) {
+            return folders.filter(Files::isDirectory).sorted().toList();
+        }
+    }
+
+    /** Creates the next subfolder with its note. No file has moved yet, but from now on all will. */
+    Path begin(String reason, long lastSequence) throws IOException {
+        int number = 1;
+        while (Files.exists(path.resolve(Integer.toString(number)))) {
+            number++;
+        }
+        Path folder = path.resolve(number + MOVING);
+        ReplicaFolder.create(folder);
+        String end = lastSequence == Long.MAX_VALUE
+                ? "No checkpoint of this replica replaces these files, so they stay until you delete them."
+                : UNTIL + lastSequence + " or later.";
+        Files.writeString(
+                folder.resolve(NOTE),
+                "The replica has moved these files aside, because " + reason + ".\n" + end
+                        + "\n'kingcobra recover' reads them, if you name this folder or the replica's.\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.SYNC);
+        return folder;
+    }
+
+    /** Moves every file of the replica but its lock. */
+    void finish(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(replica)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (!file.endsWith(ReplicaFolder.LOCK)) {
+                    Files.move(file, folder.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+        }
+        ReplicaFolder.syncNames(folder);
+        ReplicaFolder.syncNames(replica);
+        Path whole = path.resolve(folder.getFileName().toString().replace(MOVING, ""));
+        Files.move(folder, whole, StandardCopyOption.ATOMIC_MOVE);
+        ReplicaFolder.syncNames(path);
+        readNote(whole);
+    }
+
+    /** A subfolder whose note is lost or was edited stays. */
+    private void readNote(Path folder) throws IOException {
+        if (Files.exists(folder.resolve(NOTE))) {
+            Matcher found = COVERED_AT.matcher(Files.readString(folder.resolve(NOTE), StandardCharsets.ISO_8859_1));
+            if (found.find()) {
+                replaceable.put(folder, Long.parseLong(found.group(1)));
+            }
+        }
+    }
+
+    /** Deletes the subfolders that the state after this batch replaces. */
+    void discard(long sequence) throws IOException {
+        for (Path folder : List.copyOf(
+                Maps.filterValues(replaceable, last -> last <= sequence).keySet())) {
+            replaceable.remove(folder);
+            if (Files.exists(folder.resolve(NOTE))) { // Else the operator has taken it away, or wants to keep it.
+                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+        }
+    }
+}
