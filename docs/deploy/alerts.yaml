@@ -48,6 +48,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Replica {{ $labels.replica }} has diverged. Check its settings, and that the services are deterministic."
+      - alert: KingCobraDamagedFiles
+        expr: kingcobra_damaged_files_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Replica {{ $labels.replica }} has replaced damaged files since its start. Read its log, and check its disk."
       - alert: KingCobraLeaderChangesOften
         expr: quantile by (job) (0.5, increase(kingcobra_leader_changes_total[15m])) > 8
         labels: {severity: warning}

@@ -119,6 +119,8 @@ public final class ReplicaFaultVerifier implements EvidenceVerifier {
      * replica signs both.
      */
     private static boolean contradict(AttestedBatch one, AttestedBatch other) {
-        return one.sequence() == other.sequence() && !one.root().equals(other.root());
+        return one.history().equals(other.history())
+                && one.sequence() == other.sequence()
+                && !one.root().equals(other.root());
     }
 }

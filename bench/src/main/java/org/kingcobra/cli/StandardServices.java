@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -16,8 +17,10 @@ import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.arbiter.surveillance.SurveillanceService;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.time.EventNetService;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
@@ -87,6 +90,33 @@ public final class StandardServices {
                 EventNetService.mount(),
                 SurveillanceService.mount(authority),
                 requestIds(settings));
+    }
+
+    /** All services of a stored group, if they are the standard ones or the ledger alone. */
+    public static Optional<List<Mount>> of(GroupRecord group) throws UsageException {
+        List<GroupRecord.ServiceRecord> recorded = group.services();
+        if (recorded.size() == 1) {
+            return ledgerOf(group).map(List::of);
+        }
+        return group.settings().keySet().equals(Set.copyOf(SETTINGS))
+                ? Optional.of(mounts(group.settings(), group.genesis()))
+                        .filter(mounts -> GroupRecord.ServiceRecord.of(mounts).containsAll(recorded))
+                : Optional.empty();
+    }
+
+    /** The ledger of a stored group, if it has one. */
+    public static Optional<Mount> ledgerOf(GroupRecord group) throws UsageException {
+        try {
+            for (GroupRecord.ServiceRecord service : group.services()) {
+                if (service.name().equals(Ledger.NAME)) {
+                    return Optional.of(Ledger.mount(service.configuration()));
+                }
+            }
+            return Optional.empty();
+        } catch (MalformedStateException e) {
+            throw new UsageException(
+                    "the stored configuration of the ledger is malformed: use another folder or backup");
+        }
     }
 
     /** Adds request ids to a lone {@code StateMachine}, if the settings name keys for them. A gateway needs them. */

@@ -4,14 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.Closer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.FreeHosts;
 
 /** Runs README's section on several machines. A comment that begins with "prints" is checked against the output. */
 class SeveralMachinesIT {
@@ -62,7 +59,9 @@ class SeveralMachinesIT {
                     });
                 } else {
                     output.append(expect(
-                            0, folder, command.startsWith("init") ? command + " --hosts " + freeHosts() : command));
+                            0,
+                            folder,
+                            command.startsWith("init") ? command + " --hosts " + FreeHosts.four() : command));
                 }
             }
             assertShown(output.toString());
@@ -141,17 +140,5 @@ class SeveralMachinesIT {
                 .splitToStream(command)
                 .map(word -> word.startsWith("group") ? folder.resolve(word).toString() : word)
                 .toArray(String[]::new));
-    }
-
-    private static String freeHosts() throws IOException {
-        List<String> hosts = new ArrayList<>();
-        try (Closer held = Closer.create()) {
-            while (hosts.size() < 4) {
-                hosts.add("localhost:"
-                        + held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
-                                .getLocalPort());
-            }
-        }
-        return String.join(",", hosts);
     }
 }

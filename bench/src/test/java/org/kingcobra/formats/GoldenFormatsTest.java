@@ -133,7 +133,8 @@ class GoldenFormatsTest {
         Genesis genesis = new Genesis(
                 rules.commitIn(Digest.ZERO.bytes()),
                 FormatSamples.GENESIS.replicas(),
-                FormatSamples.GENESIS.authority());
+                FormatSamples.GENESIS.authorityKeys(),
+                FormatSamples.GENESIS.authorityThreshold());
         new GroupConfig(
                         genesis,
                         ConfigurationChain.of(genesis),

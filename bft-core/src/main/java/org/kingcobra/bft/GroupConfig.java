@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * @param clients public keys by name, for tools. The list grants no access
  * @param services settings from which tools make the services. The library does not read them
  * @param keyFolder where the key files are; at first the folder of {@code group.yaml}
+ * @param history the only history that replicas and clients accept. With it, replicas on empty folders wait for their
+ *     peers instead of beginning another one. {@link GroupStatus#history()} names it once the group has started
  */
 public record GroupConfig(
         Genesis genesis,
@@ -43,7 +45,8 @@ public record GroupConfig(
         SortedMap<Integer, Address> addresses,
         SortedMap<String, ClientId> clients,
         SortedMap<String, String> services,
-        Path keyFolder) {
+        Path keyFolder,
+        Optional<Digest> history) {
     public static final String FILE_NAME = "group.yaml";
 
     /** The name of the key that may change the group's membership. */
@@ -113,6 +116,18 @@ public record GroupConfig(
                 addresses);
         clients = ImmutableSortedMap.copyOf(clients);
         services = ImmutableSortedMap.copyOf(services);
+    }
+
+    /** A group that may begin any history. */
+    public GroupConfig(
+            Genesis genesis,
+            ConfigurationChain chain,
+            Rules rules,
+            SortedMap<Integer, Address> addresses,
+            SortedMap<String, ClientId> clients,
+            SortedMap<String, String> services,
+            Path keyFolder) {
+        this(genesis, chain, rules, addresses, clients, services, keyFolder, Optional.empty());
     }
 
     /** As {@link #create(Path, List, Rules)}, for replicas with a heap of at least 2 GiB. */
@@ -208,22 +223,26 @@ public record GroupConfig(
     }
 
     public GroupConfig withAddresses(Map<Integer, Address> bySeat) {
-        return new GroupConfig(genesis, chain, rules, new TreeMap<>(bySeat), clients, services, keyFolder);
+        return new GroupConfig(genesis, chain, rules, new TreeMap<>(bySeat), clients, services, keyFolder, history);
     }
 
     public GroupConfig withChain(ConfigurationChain known) {
-        return new GroupConfig(genesis, known, rules, addresses, clients, services, keyFolder);
+        return new GroupConfig(genesis, known, rules, addresses, clients, services, keyFolder, history);
     }
 
     public GroupConfig withClients(Map<String, ClientId> byName) {
-        return new GroupConfig(genesis, chain, rules, addresses, new TreeMap<>(byName), services, keyFolder);
+        return new GroupConfig(genesis, chain, rules, addresses, new TreeMap<>(byName), services, keyFolder, history);
     }
 
     public GroupConfig withServices(Map<String, String> settings) {
-        return new GroupConfig(genesis, chain, rules, addresses, clients, new TreeMap<>(settings), keyFolder);
+        return new GroupConfig(genesis, chain, rules, addresses, clients, new TreeMap<>(settings), keyFolder, history);
     }
 
     public GroupConfig withKeyFolder(Path folder) {
-        return new GroupConfig(genesis, chain, rules, addresses, clients, services, folder);
+        return new GroupConfig(genesis, chain, rules, addresses, clients, services, folder, history);
+    }
+
+    public GroupConfig withHistory(Digest only) {
+        return new GroupConfig(genesis, chain, rules, addresses, clients, services, keyFolder, Optional.of(only));
     }
 }

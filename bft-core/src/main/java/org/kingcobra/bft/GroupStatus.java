@@ -16,22 +16,13 @@ import org.kingcobra.bft.model.GroupSize;
  * @param replicas one entry for each seat, in ascending order
  */
 public record GroupStatus(List<SeatStatus> replicas) {
-    /** How a replica stands. */
-    public enum Condition {
-        /** It votes, and has executed what f+1 replicas had executed a moment before. */
-        READY,
-        /** It votes, but is behind. */
-        LAGGING,
-        /** It answers, but does not vote yet or has no links to a quorum. */
-        JOINING,
-        /** It did not answer. */
-        DOWN
-    }
 
     /**
      * One seat.
      *
      * @param votes whether the seat counts towards quorums. A newly added seat does not
+     * @param health as its {@code /readyz} answers, unless the reports of the others show that it lags, is split from them or
+     *     is in another history; empty if it is down
      * @param report empty if it is down
      * @param problem why it is down; otherwise empty
      */
@@ -40,9 +31,13 @@ public record GroupStatus(List<SeatStatus> replicas) {
             ClientId key,
             String address,
             boolean votes,
-            Condition condition,
+            Optional<ReplicaMetrics.Health> health,
             Optional<SelfReport> report,
-            String problem) {}
+            String problem) {
+        public boolean isReady() {
+            return health.equals(Optional.of(ReplicaMetrics.Health.READY));
+        }
+    }
 
     /**
      * One replica's answer.
@@ -53,6 +48,9 @@ public record GroupStatus(List<SeatStatus> replicas) {
      * @param linkedPeers how many other replicas it has a link to
      * @param formatVersion the newest format that it speaks
      * @param certificateExpiry when its TLS certificate expires
+     * @param history the one that it is in; empty while it waits with an empty folder
+     * @param foreignPeers the replicas that last announced another history to it
+     * @param damagedFiles how many it has found and replaced since its start
      * @param services its mounts and their versions, by ascending tag; empty until it has started
      */
     public record SelfReport(
@@ -62,8 +60,12 @@ public record GroupStatus(List<SeatStatus> replicas) {
             int linkedPeers,
             int formatVersion,
             Instant certificateExpiry,
+            Optional<Digest> history,
+            List<Integer> foreignPeers,
+            long damagedFiles,
             List<ServiceStatus> services) {
         public SelfReport {
+            foreignPeers = List.copyOf(foreignPeers);
             services = List.copyOf(services);
         }
     }
@@ -75,6 +77,15 @@ public record GroupStatus(List<SeatStatus> replicas) {
     /** The size of the group, by its voting seats. */
     public GroupSize size() {
         return new GroupSize((int) voters().count());
+    }
+
+    /** The history that a quorum is in, if there is one. {@link GroupConfig#withHistory} makes it the only one. */
+    public Optional<Digest> history() {
+        List<Digest> named = voters().flatMap(seat -> seat.report().flatMap(SelfReport::history).stream())
+                .toList();
+        return named.stream()
+                .filter(history -> Collections.frequency(named, history) >= size().quorum())
+                .findFirst();
     }
 
     /** The leader that a quorum follows, if there is one. */
@@ -89,9 +100,7 @@ public record GroupStatus(List<SeatStatus> replicas) {
 
     /** How many more replicas may fail: f, less the voters that are not ready. If it is negative, the group may stall. */
     public int faultsStillTolerated() {
-        return size().f()
-                - (int) voters().filter(seat -> seat.condition() != Condition.READY)
-                        .count();
+        return size().f() - (int) voters().filter(seat -> !seat.isReady()).count();
     }
 
     private Stream<SeatStatus> voters() {

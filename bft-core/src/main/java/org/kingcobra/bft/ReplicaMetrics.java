@@ -30,9 +30,14 @@ public interface ReplicaMetrics {
         STUCK,
         /** Its thread has not finished a turn for five seconds. */
         BUSY,
+        /** Its log has no room. It goes on by itself when there is some. */
         DISK_FULL,
+        /** So many voters are in another history that its own has no quorum. */
+        OTHER_HISTORY,
         /** Its state differs from that of a quorum. It fetches theirs. */
         DIVERGED,
+        /** More than f voters have executed the same batches with other results. Only replicas on the network compare that. */
+        SPLIT,
         /** It has not heard from a quorum for five seconds. */
         NO_QUORUM,
         /** It lacks batches that f+1 replicas had executed five seconds ago, or files of its archive. */

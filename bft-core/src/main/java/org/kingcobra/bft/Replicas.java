@@ -59,7 +59,7 @@ public final class Replicas {
         return load(Networking.class);
     }
 
-    private static <T> T load(Class<T> service) {
+    static <T> T load(Class<T> service) {
         return ServiceLoader.load(service, Replicas.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(

@@ -32,7 +32,6 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.GroupStatus.Condition;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.Identity;
 
@@ -128,6 +127,32 @@ public final class ProcessGroup implements AutoCloseable {
         command.addAll(List.of("--durability", durability.name()));
         starts[id]++;
         processes.put(id, launch(id, command));
+    }
+
+    /** Runs {@code kingcobra backup} in a process of its own, as an operator would, and returns the size of the file. */
+    public long backUp(int heapMegabytes) {
+        Path file = folder.path().resolve("backup");
+        List<String> command = List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-Xmx" + heapMegabytes + "m",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "org.kingcobra.cli.KingCobra",
+                "backup",
+                "--config",
+                groupFile().toString(),
+                "--out",
+                file.toString());
+        if (launch(0, command).onExit().join().exitValue() != 0) {
+            throw failure("the backup has failed");
+        }
+        try {
+            return Files.size(Files.move(
+                    file, Files.createTempDirectory(folder.path(), "taken").resolve("backup")));
+        } catch (IOException e) {
+            throw new LoadFailedException("expected to move " + file + ": " + e, e);
+        }
     }
 
     private Process launch(int id, List<String> command) {
@@ -232,7 +257,7 @@ public final class ProcessGroup implements AutoCloseable {
         }
         await(
                 "all replicas to be ready",
-                status -> status.replicas().stream().allMatch(seat -> seat.condition() == Condition.READY));
+                status -> status.replicas().stream().allMatch(GroupStatus.SeatStatus::isReady));
         return (System.nanoTime() - startNanos) / 1e9;
     }
 

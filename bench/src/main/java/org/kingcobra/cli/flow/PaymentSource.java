@@ -23,14 +23,15 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
-import org.kingcobra.bft.internal.runtime.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.SourceFile;
 import org.kingcobra.cli.table.Table;
@@ -165,7 +166,7 @@ final class PaymentSource {
 
     private void readPath(Path path, Consumer<PaymentRow> consumer)
             throws UsageException, IOException, MalformedStateException {
-        if (Files.exists(path.resolve("genesis"))) {
+        if (StoredGroup.isAt(path)) {
             readGroup(new StoredGroup(path), consumer);
         } else if (Files.isDirectory(path)) {
             Path hops = Stream.of("hops.parquet", "hops.csv")
@@ -212,30 +213,38 @@ final class PaymentSource {
     }
 
     private void readGroup(StoredGroup group, Consumer<PaymentRow> consumer)
-            throws IOException, MalformedStateException {
-        StoredGroup.StoredService ledger = group.services().stream()
-                .filter(service -> service.name().equals(Ledger.NAME))
-                .findFirst()
-                .orElseThrow(() -> new IOException("expected a group with a ledger"));
+            throws UsageException, IOException, MalformedStateException {
         List<URL> urls = new ArrayList<>();
         for (Path entry : classPath) {
             urls.add(entry.toUri().toURL());
         }
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), getClass().getClassLoader())) {
-            ReplicaHost host = group.restore(
-                    services.isPresent()
-                            ? mounts(loader, services.get(), group.genesis())
-                            : List.of(Ledger.mount(ledger.configuration())));
+            Optional<List<Mount>> all = services.isPresent()
+                    ? Optional.of(mounts(loader, services.get(), group.group().genesis()))
+                    : StandardServices.of(group.group());
+            Mount ledger = all.flatMap(mounts -> mounts.stream()
+                            .filter(mount -> mount.name().equals(Ledger.NAME))
+                            .findFirst())
+                    .orElse(StandardServices.ledgerOf(group.group()).orElse(null));
+            if (ledger == null) {
+                throw new IOException("expected a group with a ledger");
+            }
+            ReplicaHost host =
+                    (all.isPresent() ? group.restore(all.get()) : group.restoreCheckpoint(List.of(ledger))).host();
             if (host.sequence() < group.sequence()) {
                 warn("read up to batch " + host.sequence() + " of " + group.sequence()
-                        + ": the rest needs the code of the group's other services; give --services");
+                        + (all.isPresent()
+                                ? ": no quorum has signed the rest"
+                                : ": the rest needs the code of the group's other services; give --services"));
             }
             Map<ClientId, String> keys = new HashMap<>();
             Function<ClientId, String> hex = id -> keys.computeIfAbsent(
                     id, absent -> HexFormat.of().formatHex(id.key().toByteArray()));
-            new HopReader(query -> host.read(ledger.tag(), query))
-                    .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));
+            if (host.hasServices()) {
+                new HopReader(query -> host.read(ledger.tag(), query))
+                        .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));
+            }
         }
     }
 

@@ -1,29 +1,20 @@
 package org.kingcobra.cli.group;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -36,41 +27,15 @@ final class InitCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--dir",
-            required = true,
-            paramLabel = "FOLDER",
-            description = "where the files go; none is replaced")
-    private Path folder;
-
-    @Option(names = "--replicas", paramLabel = "N", description = "how many (default: one for each host, or 4)")
-    private @Nullable Integer replicas;
-
-    @Option(
-            names = "--hosts",
-            split = ",",
-            paramLabel = "HOST[:PORT]",
-            description = "one for each replica (default: localhost, with consecutive ports)")
-    private List<String> hosts = new ArrayList<>();
-
-    @Option(
-            names = "--port",
-            paramLabel = "PORT",
-            description = "of hosts that name none, or the first on localhost (default: 7400)")
-    private int port = 7_400;
-
-    @Option(
-            names = "--heap-mb",
-            paramLabel = "N",
-            description = "the smallest Java heap of a replica, from which the group's limits follow (default: 2048)")
-    private int heapMegabytes = 2_048;
+    @Mixin
+    private NewGroupOptions target;
 
     @Override
     public Integer call() throws UsageException {
         GroupConfig config = GroupFileOptions.checked(this::create);
         PrintWriter out = spec.commandLine().getOut();
         out.print(config.genesis() + " replicas, which tolerates "
-                + config.genesis().size().f() + " faulty: " + folder.resolve(GroupConfig.FILE_NAME) + "\n");
+                + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME) + "\n");
         config.addresses()
                 .forEach((id, address) -> out.print("replica " + id + " at " + address + " needs that file and "
                         + config.keyFile("replica-" + id) + "\n"));
@@ -83,8 +48,9 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private GroupConfig create() {
-        GroupConfig made =
-                GroupConfig.create(folder, addresses(), GroupConfig.Rules.forHeap((long) heapMegabytes << 20));
+        GroupConfig made = target.rules()
+                .map(rules -> GroupConfig.create(target.folder, target.addresses(), rules))
+                .orElseGet(() -> GroupConfig.create(target.folder, target.addresses()));
         Map<String, ClientId> clients = new TreeMap<>(made.clients());
         for (String name : StandardServices.CLIENTS) {
             if (!clients.containsKey(name)) {
@@ -94,21 +60,8 @@ final class InitCommand implements Callable<Integer> {
             }
         }
         GroupConfig config = made.withClients(clients).withServices(StandardServices.settings(clients));
-        config.save(folder.resolve(GroupConfig.FILE_NAME));
+        config.save(target.folder.resolve(GroupConfig.FILE_NAME));
         return config;
-    }
-
-    private List<Address> addresses() {
-        if (hosts.isEmpty()) {
-            return IntStream.range(0, new GroupSize(replicas == null ? 4 : replicas).n())
-                    .mapToObj(id -> new Address("localhost", port + id))
-                    .toList();
-        }
-        checkArgument(
-                replicas == null || replicas == hosts.size(), "expected %s hosts, got %s", replicas, hosts.size());
-        return hosts.stream()
-                .map(host -> Address.parse(host.contains(":") && !host.endsWith("]") ? host : host + ":" + port))
-                .toList();
     }
 
     /** Contributes this command. */

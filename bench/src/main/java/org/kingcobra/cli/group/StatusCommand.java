@@ -6,9 +6,12 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,8 +21,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
-        description =
-                "Shows which replicas are ready, lagging or down, who leads, and how many more faults are tolerated.",
+        description = "Shows each replica's state, who leads, how many more faults are tolerated, and what to do.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -41,7 +43,8 @@ final class StatusCommand implements Callable<Integer> {
         if (timeoutMillis < 1) {
             throw new UsageException("expected a timeout of at least 1 ms, got " + timeoutMillis);
         }
-        GroupStatus status = Clients.status(group.load(), Duration.ofMillis(timeoutMillis));
+        GroupConfig config = group.load();
+        GroupStatus status = Clients.status(config, Duration.ofMillis(timeoutMillis));
         PrintWriter out = spec.commandLine().getOut();
         int width = status.replicas().stream()
                 .mapToInt(seat -> seat.address().length())
@@ -51,9 +54,11 @@ final class StatusCommand implements Callable<Integer> {
                 Strings.padEnd("address", width, ' '),
                 "key",
                 "state",
-                "     batch  chain     links  format  certificate until"));
+                "     batch  chain     history   links  format  certificate until"));
         for (GroupStatus.SeatStatus seat : status.replicas()) {
-            String state = seat.condition().name().toLowerCase(Locale.ROOT)
+            String state = seat.health()
+                            .map(health -> health.name().toLowerCase(Locale.ROOT))
+                            .orElse("down")
                     + (status.leader().orElse(-1) == seat.id() ? ", leader" : "")
                     + (seat.votes() ? "" : ", learner");
             out.print(row(
@@ -64,8 +69,10 @@ final class StatusCommand implements Callable<Integer> {
                     seat.report().map(StatusCommand::details).orElse(seat.problem())));
         }
         out.print(ServiceLines.of(status));
+        StatusAdvice advice = new StatusAdvice(status, config.history());
+        advice.lines().forEach(line -> out.print(SafeText.line(line) + "\n"));
         long ready = status.replicas().stream()
-                .filter(seat -> seat.condition() == GroupStatus.Condition.READY)
+                .filter(GroupStatus.SeatStatus::isReady)
                 .count();
         int tolerated = status.faultsStillTolerated();
         out.print(ready + " of " + status.replicas().size() + " ready; "
@@ -73,10 +80,11 @@ final class StatusCommand implements Callable<Integer> {
                         ? "the group needs " + status.size().responsive()
                         : "faults still tolerated: " + tolerated)
                 + "\n");
+
         if (tolerated < 0) {
             return ExitCode.GROUP_FAILED;
         }
-        return ready == status.replicas().size() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        return ready == status.replicas().size() && !advice.hasFindings() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 
     private static String row(String id, String address, String key, String state, String rest) {
@@ -86,9 +94,10 @@ final class StatusCommand implements Callable<Integer> {
     private static String details(GroupStatus.SelfReport report) {
         return String.format(
                 Locale.ROOT,
-                "%10d  %-8.8s  %5d  %6d  %s",
+                "%10d  %-8.8s  %-8.8s  %5d  %6d  %s",
                 report.sequence(),
                 report.chainHead().abbreviated(),
+                report.history().map(Digest::abbreviated).orElse("none"),
                 report.linkedPeers(),
                 report.formatVersion(),
                 report.certificateExpiry());

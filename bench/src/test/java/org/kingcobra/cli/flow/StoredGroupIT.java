@@ -22,7 +22,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.runtime.StoredGroup;
+import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;

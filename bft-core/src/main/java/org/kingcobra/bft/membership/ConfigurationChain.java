@@ -85,8 +85,11 @@ public final class ConfigurationChain {
 
     /** The chain of a group that was never reconfigured. */
     public static ConfigurationChain of(Genesis genesis) {
-        Configuration first =
-                Configuration.first(genesis.replicas(), genesis.authority().map(Authority::of));
+        Configuration first = Configuration.first(
+                genesis.replicas(),
+                Optional.of(genesis.authorityKeys())
+                        .filter(keys -> !keys.isEmpty())
+                        .map(keys -> new Authority(keys, genesis.authorityThreshold())));
         return new ConfigurationChain(genesis.groupId(), List.of(ChainLink.unsigned(first)));
     }
 
@@ -147,6 +150,18 @@ public final class ConfigurationChain {
             page.addLinks(link);
         }
         return page.build().toByteString();
+    }
+
+    /** All links in pages for {@link #extendedBy}, by the last configuration in each. */
+    public SortedMap<Long, ByteString> pages() {
+        TreeMap<Long, ByteString> pages = new TreeMap<>();
+        long last = 0;
+        while (last < newest().number()) {
+            ByteString page = linksAfter(last);
+            last += decode(page).size();
+            pages.put(last, page);
+        }
+        return pages;
     }
 
     /**

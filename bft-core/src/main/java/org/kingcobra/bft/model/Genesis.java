@@ -2,6 +2,7 @@ package org.kingcobra.bft.model;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -16,7 +17,8 @@ public final class Genesis {
 
     private final ByteString nonce;
     private final List<ClientId> replicas;
-    private final Optional<ClientId> authority;
+    private final List<ClientId> authorityKeys;
+    private final int authorityThreshold;
     private final Digest groupId;
 
     /** A group without an authority. Its replicas never change. */
@@ -26,8 +28,24 @@ public final class Genesis {
 
     /** A group whose authority may add, remove, replace and move replicas. */
     public Genesis(ByteString nonce, List<ClientId> replicas, Optional<ClientId> authority) {
-        checkArgument(authority.filter(replicas::contains).isEmpty(), "expected an authority that is no replica");
-        this.authority = authority;
+        this(nonce, replicas, authority.stream().toList(), authority.isPresent() ? 1 : 0);
+    }
+
+    /**
+     * A group whose authority has several keys from the start, as a recovered one may.
+     *
+     * @param authorityKeys empty for a group without an authority
+     * @param authorityThreshold how many of them approve a change: from 1 to their number, or 0 if there are none
+     */
+    public Genesis(ByteString nonce, List<ClientId> replicas, List<ClientId> authorityKeys, int authorityThreshold) {
+        checkArgument(authorityKeys.stream().noneMatch(replicas::contains), "expected an authority that is no replica");
+        checkArgument(
+                authorityThreshold <= authorityKeys.size() && authorityThreshold >= Math.min(1, authorityKeys.size()),
+                "expected a threshold that fits %s keys of the authority, got %s",
+                authorityKeys.size(),
+                authorityThreshold);
+        this.authorityKeys = ImmutableList.sortedCopyOf(authorityKeys);
+        this.authorityThreshold = authorityThreshold;
         checkArgument(nonce.size() == NONCE_BYTES, "expected a nonce of %s bytes, got %s", NONCE_BYTES, nonce.size());
         checkArgument(
                 ImmutableSet.copyOf(replicas).size() == replicas.size(), "expected every replica to have its own key");
@@ -42,13 +60,21 @@ public final class Genesis {
                 .add(nonce)
                 .add(replicas.size());
         replicas.forEach(replica -> hasher.add(replica.key()));
-        authority.ifPresent(key -> hasher.add(key.key()));
+        authorityKeys.forEach(key -> hasher.add(key.key()));
+        if (authorityKeys.size() > 1) {
+            hasher.add(authorityThreshold);
+        }
         return hasher.digest();
     }
 
-    /** The key that governs the group at first. Later configurations may name other keys. */
-    public Optional<ClientId> authority() {
-        return authority;
+    /** The keys that govern the group at first, ascending; empty if nobody does. Later configurations may name others. */
+    public List<ClientId> authorityKeys() {
+        return authorityKeys;
+    }
+
+    /** How many of these keys approve a change; 0 if there are none. */
+    public int authorityThreshold() {
+        return authorityThreshold;
     }
 
     public ByteString nonce() {

@@ -33,7 +33,7 @@ public final class Limits {
     private static final long OPERATIONS_PER_BATCH = 1L << 20;
 
     /** How many batches a replica may lag, and still take a client's {@link #freshOperation fresh} number for possible. */
-    private static final int LAG_BATCHES = 8;
+    public static final int LAG_BATCHES = 8;
 
     /** Results in the answer to one envelope; after them, its other operations are AHEAD. */
     public static final int ENVELOPE_RESULT_BYTES_MAX = 4 << 20;

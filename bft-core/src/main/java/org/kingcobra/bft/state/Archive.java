@@ -51,6 +51,11 @@ public final class Archive {
         logs.add(log);
     }
 
+    /** Moves the tiles that are due to the store. It must be called between commands only. */
+    void commit() {
+        logs.forEach(MerkleLog::commit);
+    }
+
     public ArchiveStore store() {
         return store;
     }

@@ -33,8 +33,9 @@ public final class OfflineVerifier {
      * What a replica has signed about one batch.
      *
      * @param root the Merkle root over all replies and events of the batch
+     * @param history in which the batch was ordered. Statements about different histories contradict nothing
      */
-    public record AttestedBatch(int replica, long sequence, Digest root) {
+    public record AttestedBatch(int replica, long sequence, Digest root, Digest history) {
         /** Whether the replica repeated a reply from memory. Such a reply names no batch and contradicts nothing. */
         public boolean isRecalled() {
             return sequence == SignedReplies.NO_BATCH;
@@ -96,9 +97,13 @@ public final class OfflineVerifier {
     public Optional<AttestedBatch> reply(ByteString signedReply) {
         try {
             SignedReply reply = SignedReply.parseFrom(signedReply);
-            ByteString root = Attestation.parseFrom(reply.getAttestation()).getRoot();
+            Attestation attested = Attestation.parseFrom(reply.getAttestation());
             return withEachKey(reply, keys -> verified(reply, keys))
-                    .map(signed -> new AttestedBatch(signed.replica(), signed.sequence(), new Digest(root)));
+                    .map(signed -> new AttestedBatch(
+                            signed.replica(),
+                            signed.sequence(),
+                            new Digest(attested.getRoot()),
+                            attested.getHistory().isEmpty() ? chain.groupId() : new Digest(attested.getHistory())));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }

@@ -54,7 +54,8 @@ public final class ReceivedAnswers {
         try {
             Attestation told =
                     Attestation.parseFrom(Wire.bounded(Attestation.getDefaultInstance(), reply.getAttestation()));
-            Position position = new Position(told.getSequence(), told.getChainHead(), told.getRoot());
+            Position position =
+                    new Position(told.getSequence(), told.getChainHead(), told.getRoot(), told.getHistory());
             return Optional.of(new ReplicaAnswer(replica, reply, position, false));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty(); // not an answer at all

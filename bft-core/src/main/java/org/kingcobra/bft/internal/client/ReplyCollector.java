@@ -161,7 +161,7 @@ public final class ReplyCollector {
     }
 
     /** What a replica says that a batch came to: equal at one sequence for all correct replicas. */
-    public record Position(long sequence, ByteString chainHead, ByteString root) {}
+    public record Position(long sequence, ByteString chainHead, ByteString root, ByteString history) {}
 
     /** One answer of one replica. */
     public record ReplicaAnswer(int replica, SignedReply reply, Position position, boolean verified) {
@@ -256,8 +256,9 @@ public final class ReplyCollector {
         }
 
         private boolean isRefuted(Kind kind, ReplicaAnswer answer, Position truth, ByteString accepted) {
-            if (answer.sequence() == SignedReplies.NO_BATCH) {
-                return false; // a memory depends on when it is asked
+            if (answer.sequence() == SignedReplies.NO_BATCH
+                    || !answer.position().history().equals(truth.history())) {
+                return false; // A memory depends on when it is asked, and answers of two histories may differ.
             }
             return kind == Kind.CONTRADICTS_ITS_BATCH
                     ? answer.sequence() == truth.sequence()

@@ -93,6 +93,12 @@ final class ClientWindows implements ReplicatedCollection {
         isSeated = seated;
     }
 
+    /** Before the first batch: no client may use a number up to this one. */
+    void expireUpTo(long number) {
+        changing(anybody);
+        anybody = new ClientWindow(ANYBODY, number + 1, 0);
+    }
+
     /** All changes from now on are of this batch. */
     void beginBatch(long batch) {
         sequence = batch;

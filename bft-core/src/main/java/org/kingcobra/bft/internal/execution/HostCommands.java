@@ -69,6 +69,11 @@ public final class HostCommands {
                 .toByteString();
     }
 
+    /** The command by which a replica marks a start in the {@link Timeline}. The nonce is drawn for each run. */
+    public static ByteString started(long nonce) {
+        return HostCommand.newBuilder().setStarted(nonce).build().toByteString();
+    }
+
     /** What a client submits when an unordered read has failed (rule 15). */
     public static ByteString read(int service, ByteString query) {
         return HostCommand.newBuilder()
@@ -93,7 +98,7 @@ public final class HostCommands {
     /** Whether the operation is one of those by which a replica keeps the group running. A replica signs no others. */
     static boolean isReplicaCommand(RequestedOperation operation) {
         return switch (kindOf(operation)) {
-            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE -> true;
+            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED -> true;
             default -> false;
         };
     }
@@ -134,6 +139,7 @@ public final class HostCommands {
                             : Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "expected one endorsement a batch");
                 case SEATING -> metered(state.configurations.seating(command.sequence()));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
+                case STARTED -> started(command, decoded.getStarted());
                 case ANNOUNCE -> announce(command, decoded.getAnnounce());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
@@ -191,6 +197,15 @@ public final class HostCommands {
                 ? state.versions.announce(command.client(), announcement)
                 : Reply.refused(
                         HostStatus.UPGRADE_REFUSED, "expected the latest operation, and one announcement a batch");
+    }
+
+    private Reply started(Ordered command, long nonce) {
+        int seat = state.configurations.at(command.sequence()).seatOf(command.client());
+        if (seat < 0) {
+            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        }
+        state.timeline.add(seat, command.sequence(), nonce);
+        return Reply.DONE;
     }
 
     private Reply rejoin(Ordered command, ByteString nonce) {

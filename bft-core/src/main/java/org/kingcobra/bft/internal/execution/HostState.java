@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.state.ArchiveListing;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -36,6 +37,7 @@ final class HostState {
     final PermittedClients permitted;
     final Approvals approvals;
     final ServiceVersions versions;
+    final Timeline timeline;
 
     HostState(Genesis genesis, Journal journal, HostRules rules) {
         space = new StateSpace(NAME, journal);
@@ -45,13 +47,34 @@ final class HostState {
         events = new EventNumbers(space);
         clients = space.add("clients", new ClientWindows(genesis.replicas(), rules));
         // Nothing changes in a group without an authority, so its state leaves these collections out.
-        StateSpace governed = genesis.authority().isPresent() ? space : new StateSpace(NAME, journal);
+        StateSpace governed = !genesis.authorityKeys().isEmpty() ? space : new StateSpace(NAME, journal);
         configurations = new Configurations(genesis, governed, memberships, rules);
         permitted = new PermittedClients(governed, configurations);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
+        timeline = new Timeline(space);
+        space.add(ArchiveListing.NAME, new ArchiveListing(journal));
         space.enter(
-                Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ServiceVersions.COLLECTIONS));
+                Mount.FIRST_VERSION,
+                Sets.difference(
+                        ImmutableSet.copyOf(space.seal()),
+                        Sets.union(ServiceVersions.COLLECTIONS, ImmutableSet.of(Timeline.COLLECTION))));
+    }
+
+    /**
+     * Takes over what outlives a group: its time, the numbers of its events, its client policy and its services' versions.
+     * The replicas, their announcements and the clients' results stay behind.
+     *
+     * @param lastOperation no client of the old group has used a higher number, so none up to it is ever executed here
+     */
+    void inherit(HostState old, long lastOperation) {
+        time.set(new AgreedTime(time.get().latestMicros(), old.time.get().nowMicros()));
+        old.events.topics.view().forEach(events.topics::put);
+        events.highestForgotten.set(old.events.highestForgotten.get());
+        permitted.inherit(old.permitted);
+        versions.inherit(old.versions);
+        clients.expireUpTo(lastOperation);
+        space.journal().commit();
     }
 
     /** After a batch: services switch their versions, if the batch has made that possible. */
@@ -82,7 +105,7 @@ final class HostState {
                 state -> {
                     int seats = state.getLatestMicrosCount();
                     checkArgument(
-                            seats == size.n() || genesis.authority().isPresent(),
+                            seats == size.n() || !genesis.authorityKeys().isEmpty(),
                             "expected readings of %s replicas, got %s",
                             size.n(),
                             seats);

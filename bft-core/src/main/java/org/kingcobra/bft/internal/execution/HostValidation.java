@@ -161,9 +161,11 @@ public final class HostValidation implements Validation {
 
     /** The key that encoded evidence convicts: the one that had the seat when it signed. */
     public static Optional<ClientId> convicted(ByteString bytes, ConfigurationChain chain, SignatureCheck signatures) {
+        Optional<Membership> signers =
+                MessageCodec.historyOf(bytes, chain.groupId()).map(Membership.first(chain, signatures)::inHistory);
         return MessageCodec.decodeEvidence(bytes)
-                .filter(evidence -> proves(
-                        evidence, Membership.first(chain, signatures), new EnvelopeCheck(chain.groupId(), signatures)))
+                .filter(evidence -> signers.isPresent()
+                        && proves(evidence, signers.get(), new EnvelopeCheck(chain.groupId(), signatures)))
                 .flatMap(evidence -> evidence.accusedKey(chain));
     }
 }

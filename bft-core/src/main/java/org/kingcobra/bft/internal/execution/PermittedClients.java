@@ -39,6 +39,12 @@ final class PermittedClients {
         this.listed = space.map("permitted-clients", Codec.CLIENT, Codec.LONG);
     }
 
+    /** Takes over the policy and the list of a recovered group. */
+    void inherit(PermittedClients old) {
+        policy.set(old.policy.get());
+        old.listed.view().forEach(listed::put);
+    }
+
     /** To be asked between commands, because it restarts the work meter. */
     boolean permits(ClientId client, MountedServices services, ServiceFailure.Log failures) {
         return !policy.get().restricted()

@@ -3,11 +3,19 @@ package org.kingcobra.bft.internal.execution;
 import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.HostStatus;
@@ -22,6 +30,7 @@ import org.kingcobra.bft.internal.execution.BatchExecution.WorkShares;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
+import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -370,6 +379,55 @@ public final class ReplicaHost {
         sequence = summary.getSequence();
         chainHead = new Digest(summary.getChainHead());
         parts.journal.commit();
+    }
+
+    /**
+     * For a reader that lacks some services: restores only those that are mounted. This host must execute no batch afterwards.
+     *
+     * @throws UnfitServicesException if the state has a version in force that one of the mounts lacks
+     */
+    public void restoreSome(StateImage image) throws MalformedStateException {
+        StateSummary summary = image.readSummary();
+        Iterator<Page> pages = image.pages().iterator();
+        parts.state.space.restore(summary.getSpaces(0), pages);
+        Set<Integer> tags = ranges().stream().map(ServiceRange::tag).collect(ImmutableSet.toImmutableSet());
+        parts.services.follow(new Table(
+                true,
+                ImmutableSortedMap.copyOfSorted(
+                        Maps.filterKeys(parts.state.versions.table().byTag(), tags::contains))));
+        Map<String, StateSpace> mounted = Maps.uniqueIndex(parts.services.spaces(), StateSpace::name);
+        for (SpaceSummary space : Iterables.skip(summary.getSpacesList(), 1)) {
+            StateSpace own = mounted.get(space.getName());
+            if (own != null) {
+                own.restore(space, pages);
+            } else {
+                space.getCollectionsList().forEach(collection -> Iterators.advance(pages, collection.getPages()));
+            }
+        }
+        sequence = summary.getSequence();
+        parts.journal.commit();
+    }
+
+    /**
+     * The state with which another group goes on from this one. It has the services' state as it is, and a new state of the host.
+     *
+     * @param rules of the new group, with the same size of pages
+     * @param first the sequence that the state is to have, above this host's
+     */
+    public StateImage handOver(Genesis successor, HostRules rules, long first) {
+        parts.journal.work().start(Long.MAX_VALUE);
+        HostState next = new HostState(successor, parts.journal, rules);
+        next.inherit(parts.state, Limits.operationMax(sequence));
+        FrozenState state = new FrozenState(
+                first, Digest.hasher().add(successor.groupId()).add(chainHead).digest());
+        next.space.addTo(state);
+        parts.services.spaces().forEach(space -> space.addTo(state));
+        return state.image();
+    }
+
+    /** A batch that the two hosts have both executed, and that was another one for each; empty if none is known. */
+    public OptionalLong fork(ReplicaHost other) {
+        return parts.state.timeline.fork(other.parts.state.timeline, Math.min(sequence, other.sequence));
     }
 
     /** What a batch is executed with. */

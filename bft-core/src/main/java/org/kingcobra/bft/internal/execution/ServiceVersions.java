@@ -104,6 +104,11 @@ final class ServiceVersions {
         return table.get();
     }
 
+    /** Takes over the versions of a recovered group. */
+    void inherit(ServiceVersions old) {
+        table.set(old.table());
+    }
+
     boolean hasAnnounced(ClientId replica, List<ServiceRange> services) {
         return services.equals(announcements.view().get(replica));
     }

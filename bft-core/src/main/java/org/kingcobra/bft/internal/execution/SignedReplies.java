@@ -40,7 +40,13 @@ public final class SignedReplies {
 
     /** What a replica says about one batch, not yet signed. */
     public static ByteString attestation(Genesis genesis, int replica, Execution execution) {
+        return attestation(genesis, genesis.groupId(), replica, execution);
+    }
+
+    /** As the other, in any history of the group. */
+    public static ByteString attestation(Genesis genesis, Digest history, int replica, Execution execution) {
         return Attestation.newBuilder()
+                .setHistory(history.equals(genesis.groupId()) ? ByteString.EMPTY : history.bytes())
                 .setGroup(genesis.groupId().bytes())
                 .setReplica(replica)
                 .setSequence(execution.sequence())
@@ -150,7 +156,9 @@ public final class SignedReplies {
     private static boolean isPossible(Attestation attestation) {
         return attestation.getSequence() >= NO_BATCH
                 && attestation.getChainHead().size() == Digest.BYTES
-                && attestation.getRoot().size() == Digest.BYTES;
+                && attestation.getRoot().size() == Digest.BYTES
+                && (attestation.getHistory().isEmpty()
+                        || attestation.getHistory().size() == Digest.BYTES);
     }
 
     private static boolean isReplyOrEvent(ByteString leaf) {

@@ -100,9 +100,11 @@ public final class LogSalvage {
      * checkpoint of one history replaces the files of another.
      */
     public long lastSequence(ByteString owner) {
-        if (!owners().equals(ImmutableSet.of(owner))) {
-            return Long.MAX_VALUE;
-        }
+        return owners().equals(ImmutableSet.of(owner)) ? highestSequence(owner) : Long.MAX_VALUE;
+    }
+
+    /** The highest batch that an owner's snapshots and records are about. */
+    public long highestSequence(ByteString owner) {
         long[] last = {
             checkpoints(owner).stream().mapToLong(Certificate::sequence).max().orElse(0)
         };
@@ -113,5 +115,20 @@ public final class LogSalvage {
     /** The batch that a record is about; 0 if it is about a whole regency. */
     public static long sequenceOf(LogRecord entry) {
         return Retention.of(entry).sequence();
+    }
+
+    /** Keeps, for each replica, the newest decision or checkpoint that holds its signature. */
+    public void addNewestBySigner(ByteString owner, Map<Integer, Certificate> newest) {
+        Consumer<Certificate> keep = certificate -> certificate
+                .signatures()
+                .keySet()
+                .forEach(signer -> newest.merge(
+                        signer, certificate, (one, other) -> one.sequence() >= other.sequence() ? one : other));
+        checkpoints(owner).forEach(keep);
+        forEachRecord(owner, entry -> {
+            if (entry instanceof LogRecord.Decided decided) {
+                keep.accept(decided.decision());
+            }
+        });
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.log;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -55,6 +57,12 @@ public final class SetAsideFolder {
         try (Stream<Path> folders = Files.list(replica.resolve(NAME))) {
             return folders.filter(Files::isDirectory).sorted().toList();
         }
+    }
+
+    /** The replica's folder that such a subfolder lies in; any other folder is its own. */
+    public static Path replicaOf(Path folder) {
+        Path above = folder.toAbsolutePath().normalize().getParent();
+        return above != null && above.endsWith(NAME) ? requireNonNull(above.getParent()) : folder;
     }
 
     /** Creates the next subfolder with its note. No file has moved yet, but from now on all will. */

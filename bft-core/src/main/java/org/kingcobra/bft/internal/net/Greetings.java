@@ -1,8 +1,10 @@
 package org.kingcobra.bft.internal.net;
 
 import java.util.Optional;
+import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.internal.wire.LinkHelloOrBuilder;
+import org.kingcobra.bft.model.Digest;
 
 /** Judges the first frames of a connection. Each method returns the reason for a refusal, if there is one. */
 final class Greetings {
@@ -17,6 +19,20 @@ final class Greetings {
                     + ": upgrade the older side");
         }
         return Optional.empty();
+    }
+
+    /** A client that knows a history is served in no other, because its commands would take effect on another state. */
+    static Optional<String> otherHistory(LinkHelloOrBuilder replica, LinkHello client) {
+        if (client.getLane() != Lane.CLIENT_LANE
+                || client.getHistory().isEmpty()
+                || client.getHistory().equals(replica.getHistory())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                replica.getHistory().isEmpty()
+                        ? "the replica has an empty folder, and no history yet"
+                        : "the replica runs history " + new Digest(replica.getHistory()).abbreviated()
+                                + ", and the client expects another: run 'kingcobra status'");
     }
 
     /** The answer to a dialer must come from the key that holds the seat now. */

@@ -271,8 +271,10 @@ public final class Transport implements AutoCloseable {
         }
         LinkHello peers = connection.hello();
         LinkHello.Builder own = handler.hello(Optional.of(peers));
-        Optional<String> refusal =
-                Greetings.mismatch(own, peers).or(() -> ofHandler).or(() -> admit(connection));
+        Optional<String> refusal = Greetings.mismatch(own, peers)
+                .or(() -> Greetings.otherHistory(own, peers))
+                .or(() -> ofHandler)
+                .or(() -> admit(connection));
         connection.send(
                 FrameKind.HELLO,
                 own.setLaneValue(peers.getLaneValue())

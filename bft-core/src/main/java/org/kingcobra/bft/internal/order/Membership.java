@@ -14,6 +14,9 @@ import org.kingcobra.bft.model.Identity;
 
 /** Who orders, by seat, and how their signatures are told from others'. */
 public final class Membership {
+    /** What votes cover while the replicas agree on a history. Each first start uses it, so such votes are no evidence. */
+    public static final Digest FOUNDING = Digest.ZERO;
+
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra order 1");
 
     /** The low bits of an id count memberships. The high bits name the configuration, so each vote names its keys. */
@@ -24,6 +27,7 @@ public final class Membership {
     private static final int RECENT_PER_SEQUENCE = 8;
 
     private final Digest group;
+    private final Digest history;
     private final long id;
     private final ConfigurationChain chain;
     private final Configuration configuration;
@@ -41,10 +45,12 @@ public final class Membership {
     }
 
     public Membership(Digest group, long id, List<ClientId> replicas, SignatureCheck signatures) {
-        this(ConfigurationChain.of(group, replicas), id, 0, signatures);
+        this(ConfigurationChain.of(group, replicas), group, id, 0, signatures);
     }
 
-    private Membership(ConfigurationChain chain, long id, long configuredAt, SignatureCheck signatures) {
+    private Membership(
+            ConfigurationChain chain, Digest history, long id, long configuredAt, SignatureCheck signatures) {
+        this.history = history;
         this.group = chain.groupId();
         this.id = id;
         this.chain = chain;
@@ -55,7 +61,19 @@ public final class Membership {
     }
 
     public static Membership first(ConfigurationChain chain, SignatureCheck signatures) {
-        return new Membership(chain, 0, 0, signatures);
+        return new Membership(chain, chain.groupId(), 0, 0, signatures);
+    }
+
+    /**
+     * The same membership in another history of the group. No signature counts in both. A group whose genesis is drawn at its
+     * first start has only one history, which has the id of the group.
+     */
+    public Membership inHistory(Digest other) {
+        return new Membership(chain, other, id, configuredAt, signatures);
+    }
+
+    public Digest history() {
+        return history;
     }
 
     /** The number of the configuration that a membership id names. */
@@ -75,17 +93,17 @@ public final class Membership {
 
     /** Another membership of the group. It verifies nothing if the chain does not reach its configuration. */
     public Membership numbered(long otherId) {
-        return otherId == id ? this : new Membership(chain, otherId, 0, signatures);
+        return otherId == id ? this : new Membership(chain, history, otherId, 0, signatures);
     }
 
     Membership of(Roster roster) {
-        return new Membership(chain, roster.membership(), roster.configuredAt(), signatures);
+        return new Membership(chain, history, roster.membership(), roster.configuredAt(), signatures);
     }
 
     /** The same membership, with the longer of two chains. */
     public Membership knowing(ConfigurationChain other) {
         return other.newest().number() > chain.newest().number()
-                ? new Membership(other, id, configuredAt, signatures)
+                ? new Membership(other, history, id, configuredAt, signatures)
                 : this;
     }
 
@@ -178,6 +196,14 @@ public final class Membership {
                         vote.signature());
     }
 
+    /** Whether the certificate holds a valid signature of this replica under this key. */
+    public boolean isSignedBy(Certificate certificate, int replica, ClientId key) {
+        ByteString signature = certificate.signatures().get(replica);
+        return signature != null
+                && signatures.verify(
+                        key, signed(certificate.kind(), certificate.slot(), certificate.digest()), signature);
+    }
+
     /** Whether every signer that it names has a seat. This bounds its size. */
     boolean mayHaveMade(Certificate certificate) {
         return certificate.signatures().keySet().stream().allMatch(this::isSeat);
@@ -217,10 +243,11 @@ public final class Membership {
     }
 
     private Digest digested(SignedKind kind, Slot slot, Digest digest) {
-        return Digest.hasher()
-                .addSized(DOMAIN)
-                .add(group)
-                .add(kind.code())
+        Digest.Hasher hasher = Digest.hasher().addSized(DOMAIN).add(group);
+        if (!history.equals(group)) {
+            hasher.add(history);
+        }
+        return hasher.add(kind.code())
                 .add(slot.membership())
                 .add(slot.regency())
                 .add(slot.sequence())

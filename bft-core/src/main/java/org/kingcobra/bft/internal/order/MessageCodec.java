@@ -153,8 +153,34 @@ public final class MessageCodec {
         }
     }
 
+    /** Evidence from a history that has the id of its group. */
     public static ByteString encode(Evidence evidence) {
-        EvidenceProto.Builder encoded = EvidenceProto.newBuilder();
+        return encode(evidence, EvidenceProto.newBuilder());
+    }
+
+    /** Evidence from the history of this membership. */
+    public static ByteString encode(Evidence evidence, Membership membership) {
+        return membership.history().equals(membership.group())
+                ? encode(evidence)
+                : encode(
+                        evidence,
+                        EvidenceProto.newBuilder()
+                                .setHistory(membership.history().bytes()));
+    }
+
+    /** The history that encoded evidence names; empty if it names none in which votes are evidence. */
+    public static Optional<Digest> historyOf(ByteString evidence, Digest group) {
+        try {
+            ByteString history =
+                    Wire.parse(EvidenceProto.getDefaultInstance(), evidence).getHistory();
+            return Optional.of(history.isEmpty() ? group : new Digest(history))
+                    .filter(named -> !named.equals(Membership.FOUNDING));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static ByteString encode(Evidence evidence, EvidenceProto.Builder encoded) {
         if (evidence instanceof Evidence.Equivocation equivocation) {
             encoded.setEquivocation(EquivocationProto.newBuilder()
                     .setFirst(WireParts.encode(equivocation.first()))

@@ -175,6 +175,20 @@ public record OrderSettings(
                 pingTimeoutMicros);
     }
 
+    public OrderSettings withWindow(int instances) {
+        return new OrderSettings(
+                instances,
+                checkpointInterval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                pendingEnvelopesMax,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                shortcuts,
+                pingTimeoutMicros);
+    }
+
     /** L: how far votes may go beyond the stable checkpoint, at least K + W (rule 6). */
     long logLength() {
         return 2L * checkpointInterval + window;

@@ -173,11 +173,15 @@ final class OrderState {
         if (!takesPart() || diverged) {
             return Optional.empty();
         }
+        return Optional.of(new ReadMark(membership.id(), lastAccepted(), instances.executed()));
+    }
+
+    long lastAccepted() {
         long accepted = instances.executed();
         for (Instance instance : instances.after(accepted)) {
             accepted = instance.ownAccept().isPresent() ? instance.sequence : accepted;
         }
-        return Optional.of(new ReadMark(membership.id(), accepted, instances.executed()));
+        return accepted;
     }
 
     /** Since when it waits for an envelope, for a sequence that it has voted on, or for the end of a membership. */

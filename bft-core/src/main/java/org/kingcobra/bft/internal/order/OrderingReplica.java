@@ -1,8 +1,10 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
@@ -212,6 +214,26 @@ public final class OrderingReplica {
     /** The sequence of the current configuration's first checkpoint; 0 for the genesis. */
     public long firstCheckpoint() {
         return state.firstCheckpoint();
+    }
+
+    /** The newest decision or stable checkpoint here that holds a signature of this peer. */
+    public Optional<Certificate> newestSignedBy(int peer) {
+        return Stream.concat(
+                        Lists.reverse(state.instances.after(0)).stream()
+                                .flatMap(instance -> instance.decision().stream()),
+                        state.instances.stable().stream())
+                .filter(certificate -> certificate.signatures().containsKey(peer))
+                .findFirst();
+    }
+
+    /** A decision with its batch, if this replica still holds both. */
+    public Optional<Message.Decided> decision(long sequence) {
+        return state.instances.find(sequence).flatMap(Instance::asDecided).or(() -> state.retained.decision(sequence));
+    }
+
+    /** The highest sequence that it has executed, or sent an ACCEPT for. */
+    public long lastAccepted() {
+        return state.lastAccepted();
     }
 
     /** Envelopes that wait for their order. */

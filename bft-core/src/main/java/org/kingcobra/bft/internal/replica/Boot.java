@@ -90,7 +90,7 @@ public record Boot(
     /** Sets the files aside, and begins a new incarnation. The result is empty while the disk has no room for that. */
     public static Optional<Boot> amnesiac(
             Storage storage, LogSettings settings, Durability durability, ReplicaConfig parts, Amnesia amnesia) {
-        boolean hasLog = LogSalvage.hasLog(storage);
+        boolean hasLog = durability != Durability.MEMORY && LogSalvage.hasLog(storage);
         if (hasLog
                 && storage.setAside(amnesia.reason(), new LogSalvage(storage).lastSequence(settings.owner()))
                         != Storage.Outcome.WRITTEN) {
@@ -123,8 +123,7 @@ public record Boot(
                 switch (found.damage()) {
                     case EMPTY -> "it has no log";
                     case DAMAGED -> found.reason();
-                    case NOTHING, TORN_TAIL ->
-                        "it was not stopped in good order, and only mode DURABLE keeps all votes through a crash";
+                    case NOTHING, TORN_TAIL -> "it has crashed in mode ASYNC, whose log may lack the last votes";
                 });
     }
 

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -247,7 +248,12 @@ final class ExecutionStage {
                 events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
                 return;
             }
-            host = CheckpointStates.restored(state, parts.newHost().get(), host);
+            ReplicaHost given = CheckpointStates.restored(state, parts.newHost().get(), host);
+            OptionalLong fork = host.fork(given);
+            if (fork.isPresent()) {
+                throw new ForkException(fork.getAsLong(), host.sequence());
+            }
+            host = given;
             reconfiguring.read(host);
             announcing.read(host);
             answers.restored();

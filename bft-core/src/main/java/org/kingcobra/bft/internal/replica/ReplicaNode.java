@@ -11,13 +11,17 @@ import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Refusal;
+import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
@@ -36,7 +40,11 @@ public final class ReplicaNode {
     private final WriteBarrier barrier;
     private final AwakeClock clock;
     private final PendingReads reads;
+    private final BackupServer backups;
     private final boolean isLaterIncarnation;
+
+    /** The highest sequence in its log at the start. */
+    private final long lastLogged;
 
     /** The latest change of each link, while the disk is full. */
     private final TreeMap<Integer, Event> linkChanges = new TreeMap<>();
@@ -50,10 +58,12 @@ public final class ReplicaNode {
         this.around = around;
         log = start.log();
         barrier = start.barrier();
+        lastLogged = start.highestSequence();
         isLaterIncarnation = !start.incarnation().nonce().equals(Digest.ZERO);
         clock = new AwakeClock(parts.order().leaderTimeoutMicros() / 8);
         stage = new ExecutionStage(parts, around, start, clock, events);
         order = stage.order();
+        backups = new BackupServer(order, stage.transfer());
         reads = new PendingReads(
                 this::host,
                 () -> stage.transfer().hasArchive() ? order.readMark() : Optional.empty(),
@@ -203,6 +213,16 @@ public final class ReplicaNode {
         reads.add(request, atMicros);
     }
 
+    /**
+     * Answers one request of a backup. The shell has checked that the asker may read the state.
+     *
+     * @param asker the replica whose key asks, or -1 for the authority
+     */
+    public BackupResponse.Builder answerBackup(int asker, BackupRequest request, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        return backups.answer(asker, request, nowMicros);
+    }
+
     public ResourceUsage holdings() {
         return new ResourceUsage(order.pendingEnvelopes(), order.openSequences(), stage.states());
     }
@@ -210,6 +230,34 @@ public final class ReplicaNode {
     /** Memory for pages of old checkpoints that have changed since, in bytes. To be asked for now and then: it looks at every page. */
     public long copiedBytes() {
         return stage.copiedBytes();
+    }
+
+    /** The newest certificate here that holds a signature of this peer, for the peer's {@link #hasForgotten}. */
+    public Optional<Certificate> newestSignedBy(int peer) {
+        return order.newestSignedBy(peer);
+    }
+
+    /**
+     * Whether the certificate proves that this replica has cast a vote that its files lack. Its folder then is an old copy, or
+     * has lost its end. The certificate may come from anybody, because only this replica's own signature counts. An incarnation
+     * that has begun with empty files expects such votes, until it has caught up and takes part.
+     */
+    public boolean hasForgotten(Certificate certificate) {
+        boolean isDecision = certificate.kind() == SignedKind.ACCEPT;
+        boolean isUnknown = certificate.sequence() > Math.max(lastLogged, order.lastAccepted());
+        boolean isContradicted = isDecision
+                && order.decision(certificate.sequence())
+                        .filter(own -> !own.certificate().digest().equals(certificate.digest()))
+                        .isPresent()
+                && order.membership().accepts(certificate, SignedKind.ACCEPT);
+        return (isDecision || certificate.kind() == SignedKind.CHECKPOINT)
+                && (!isLaterIncarnation || lastLogged > 0 || order.takesPart())
+                && (isUnknown || isContradicted)
+                && order.membership()
+                        .isSignedBy(
+                                certificate,
+                                parts.replica().seat(),
+                                parts.replica().identity().id());
     }
 
     /** Whether this is a later incarnation than the first. */

@@ -6,13 +6,22 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.ReadOnlyStorage;
+import org.kingcobra.bft.internal.log.SetAsideFolder;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.LogRecordCodec;
+import org.kingcobra.bft.internal.replica.BootToken;
+import org.kingcobra.bft.internal.replica.FoundingProof;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.internal.wire.BootRecord;
 import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
@@ -20,6 +29,7 @@ import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FolderLock;
+import org.kingcobra.bft.model.FormatVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,11 +40,15 @@ import org.slf4j.LoggerFactory;
  * <p>Each new folder draws and signs a token. Each replica stores the first token that it sees of every peer. A boot is
  * the first if Q-1 peers confirm its token. Two such sets share f peers. One of them is correct, since a replica that
  * has lost its folder counts against f itself. A different token with the replica's signature proves an earlier boot.
+ *
+ * <p>Its record, {@code boots/record}, also names the history that the folder belongs to.
  */
 final class BootWitness implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BootWitness.class);
-    static final int TOKEN_BYTES = Digest.BYTES + 64;
+
     private static final String FOLDER = "boots";
+    private static final String FOREIGN =
+            "it belongs to another replica or another group, and was not changed: name this replica's own folder, or an empty one";
 
     private final Member member;
     private final Path data;
@@ -43,15 +57,25 @@ final class BootWitness implements AutoCloseable {
     private final Map<Integer, Boolean> confirmations = new TreeMap<>();
     private volatile BootRecord record = BootRecord.getDefaultInstance();
     private boolean hasBootedBefore;
+    private boolean wasDamaged;
 
-    /** Locks the folder and reads its record. Throws if it is in use, or belongs to another replica . */
+    /** As the other, for a group that may have any history. */
     BootWitness(Path data, Member member) throws IOException {
+        this(data, member, Optional.empty());
+    }
+
+    /** Locks the folder and reads its record. Throws if it is in use, or belongs to another replica or another history. */
+    BootWitness(Path data, Member member, Optional<Digest> history) throws IOException {
         this.member = member;
         this.data = data;
         this.file = Files.createDirectories(data.resolve(FOLDER)).resolve("record");
         this.lock = FolderLock.take(data.resolve(FOLDER), "lock", "replica");
         try {
             load();
+            readHistoryFromLog();
+            if (history.isPresent()) {
+                require(history.get());
+            }
         } catch (IOException e) {
             lock.close();
             throw e;
@@ -59,23 +83,27 @@ final class BootWitness implements AutoCloseable {
     }
 
     private void load() throws IOException {
-        ByteString owner = ReplicaDisk.owner(member.genesis(), member.seat());
+        Digest group = member.genesis().groupId();
+        ByteString owner = new LogOwner(group, member.seat(), group).encode();
         Optional<BootRecord> stored = read();
         if (stored.isEmpty()) {
-            boolean mayBeFirst = !Files.exists(file)
+            wasDamaged = Files.exists(file);
+            requireOwnLog();
+            boolean mayBeFirst = !wasDamaged
+                    && SetAsideFolder.in(data).isEmpty()
                     && !GroupFolder.hasLog(data)
                     && isFounder(member.seat(), member.identity().id());
-            ByteString nonce = Identities.nonce();
+
             write(BootRecord.newBuilder()
                     .setOwner(owner)
                     .setVerdict(mayBeFirst ? Verdict.PENDING : Verdict.LATER)
-                    .setToken(nonce.concat(member.identity().sign(statement(nonce))))
+                    .setToken(BootToken.sign(Identities.nonce(), member.genesis(), member.identity()))
                     .addAllWitnessed(Collections.nCopies(member.genesis().size().n(), ByteString.EMPTY)));
             return;
         }
         record = stored.get();
         if (!record.getOwner().equals(owner)) {
-            throw new IOException("it belongs to another replica or another group: choose an empty folder");
+            throw new IOException(FOREIGN);
         } else if (isPending()) {
             write(record.toBuilder().setVerdict(isOwn(record.getToken()) ? Verdict.PENDING : Verdict.LATER));
         }
@@ -97,21 +125,101 @@ final class BootWitness implements AutoCloseable {
         record = changed.build();
     }
 
-    private Digest statement(ByteString nonce) {
-        return Digest.hasher()
-                .addSized(ByteString.copyFromUtf8("kingcobra boot 1"))
-                .add(member.genesis().groupId())
-                .add(nonce)
-                .digest();
+    private boolean isOwn(ByteString token) {
+        return BootToken.isSigned(token, member.genesis(), member.identity().id(), Ed25519.fastest());
     }
 
-    private boolean isOwn(ByteString token) {
-        return token.size() == TOKEN_BYTES
-                && Ed25519.fastest()
-                        .verify(
-                                member.identity().id(),
-                                statement(token.substring(0, Digest.BYTES)),
-                                token.substring(Digest.BYTES));
+    private List<LogOwner> logOwners() throws IOException {
+        return GroupFolder.hasLog(data)
+                ? new LogSalvage(new ReadOnlyStorage(data))
+                        .owners().stream()
+                                .flatMap(owner -> LogOwner.decode(owner).stream())
+                                .toList()
+                : List.of();
+    }
+
+    private boolean isOwn(LogOwner owner) {
+        return owner.group().equals(member.genesis().groupId()) && owner.replica() == member.seat();
+    }
+
+    /** Without a record, only the log says whose folder this is. */
+    private void requireOwnLog() throws IOException {
+        if (!logOwners().stream().allMatch(this::isOwn)) {
+            throw new IOException(FOREIGN);
+        }
+    }
+
+    /** A recovered folder has no record yet, and a damaged record has lost the history. */
+    private void readHistoryFromLog() throws IOException {
+        Optional<LogOwner> own = history().isPresent()
+                ? Optional.empty()
+                : logOwners().stream().filter(this::isOwn).findFirst();
+        if (own.isPresent()) {
+            write(record.toBuilder().setHistory(own.get().history().bytes()));
+        }
+    }
+
+    /** Whether this start has found the record damaged, and has written a new one. */
+    boolean wasDamaged() {
+        return wasDamaged;
+    }
+
+    /** The history that this folder belongs to; empty until the replica has founded or joined one. */
+    Optional<Digest> history() {
+        return Optional.of(record.getHistory())
+                .filter(bytes -> !bytes.isEmpty())
+                .map(Digest::new);
+    }
+
+    /** How that history began, if this replica has seen the proof. */
+    Optional<FoundingProof> founding() {
+        return record.hasFounding() ? FoundingProof.decode(record.getFounding()) : Optional.empty();
+    }
+
+    /** Whether the peers have confirmed that this is the replica's first folder. Only then may it found a history. */
+    boolean isFirstBoot() {
+        return record.getVerdict() == Verdict.FIRST;
+    }
+
+    /** Binds the folder to the history that {@code group.yaml} names. An empty folder is then never a first boot. */
+    private void require(Digest history) throws IOException {
+        if (history().isEmpty()) {
+            Files.deleteIfExists(data.resolve(FirstBoot.TOKEN));
+            write(record.toBuilder()
+                    .setHistory(history.bytes())
+                    .setVerdict(Verdict.LATER)
+                    .clearFoundingLog());
+        } else if (!history().get().equals(history)) {
+            throw new IOException("it holds history " + history().get() + ", but group.yaml names " + history
+                    + ". The folder was not changed: name the right one, or move this one away");
+        }
+    }
+
+    /** Binds the folder to a history. If that began with another token of this replica, it has had an earlier folder. */
+    synchronized void enter(Digest history, Optional<FoundingProof> proof) throws IOException {
+        BootRecord.Builder changed =
+                record.toBuilder().setHistory(history.bytes()).clearFoundingLog();
+        proof.ifPresent(known -> changed.setFounding(known.encode()));
+        if (history().isEmpty()
+                && proof.flatMap(known -> known.token(member.seat()))
+                        .filter(first -> !first.equals(token()))
+                        .isPresent()) {
+            Files.deleteIfExists(data.resolve(FirstBoot.TOKEN));
+            changed.setVerdict(Verdict.LATER);
+        }
+        write(changed);
+    }
+
+    /** The votes that this replica has cast while founding a history. */
+    List<LogRecord> foundingLog() {
+        return record.getFoundingLogList().stream()
+                .flatMap(entry -> LogRecordCodec.decode(entry).stream())
+                .toList();
+    }
+
+    /** Returns when the record is on disk. */
+    synchronized void log(LogRecord entry) throws IOException {
+        write(record.toBuilder().addFoundingLog(LogRecordCodec.encode(entry, FormatVersion.V1)));
     }
 
     ByteString token() {
@@ -164,7 +272,7 @@ final class BootWitness implements AutoCloseable {
                 || (hasWaited && !isConfirmed && hasGroupRun && confirmations.size() >= quorum)) {
             LOG.warn(
                     "replica {} has an empty folder, but may have voted before: it fetches the state and rejoins."
-                            + " If all folders are lost, make a new group",
+                            + " If 'kingcobra status' says that too few replicas vote, run 'kingcobra recover'",
                     member.seat());
             Files.deleteIfExists(data.resolve(FirstBoot.TOKEN));
             write(record.toBuilder().setVerdict(Verdict.LATER));

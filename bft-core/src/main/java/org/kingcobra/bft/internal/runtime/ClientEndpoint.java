@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -23,7 +25,6 @@ import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.GroupStatus.Condition;
 import org.kingcobra.bft.GroupStatus.SeatStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.GroupStoppedException;
@@ -35,6 +36,8 @@ import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
@@ -47,6 +50,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.Wire;
 
 /** An application's links to a group: for one client, or for one question about the group's status. */
 final class ClientEndpoint extends RemoteGroup implements TransportHandler, AutoCloseable {
@@ -71,6 +75,14 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private final Set<ClientId> supersededAt = new TreeSet<>();
     private final Object news = new Object();
 
+    /** A backup has one request at each replica at a time. */
+    private final Map<Integer, BackupCall> backupCalls = new ConcurrentHashMap<>();
+
+    private record BackupCall(long number, CompletableFuture<BackupResponse> response) {}
+
+    /** That of the group.yaml, or else that of the quorum which answered first. A client never follows another one. */
+    private volatile Optional<Digest> history;
+
     private ClientEndpoint(
             GroupConfig config,
             Identity identity,
@@ -80,6 +92,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             ClientThreads threads) {
         super(config, threads.workers());
         this.threads = threads;
+        this.history = config.history();
         this.identity = identity;
         this.lane = lane;
         this.timeout = timeout;
@@ -117,21 +130,28 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     private long firstFreeOperation() {
         long startNanos = System.nanoTime();
-        Map<Configuration, FirstOperationPoll> polls = new HashMap<>();
+        Map<Configuration, Map<ByteString, FirstOperationPoll>> polls = new HashMap<>();
         while (System.nanoTime() - startNanos < timeout.toNanos()
                 && !Thread.currentThread().isInterrupted()) {
-            FirstOperationPoll poll = polls.computeIfAbsent(configurations().newest(), FirstOperationPoll::new);
+            Configuration voters = configurations().newest();
+            Map<ByteString, FirstOperationPoll> byHistory = polls.computeIfAbsent(voters, newest -> new HashMap<>());
             var unused = probe();
             await(POLL, () -> {
                 reports.forEach((seat, report) -> {
-                    if (report.hasMark()) {
-                        poll.add(seat, LinkCodec.mark(report.getMark()), report.getFirstFree());
+                    if (report.hasMark() && !report.getHistory().isEmpty()) {
+                        byHistory
+                                .computeIfAbsent(report.getHistory(), named -> new FirstOperationPoll(voters))
+                                .add(seat, LinkCodec.mark(report.getMark()), report.getFirstFree());
                     }
                 });
-                return poll.result().isPresent();
+                return byHistory.values().stream()
+                        .anyMatch(poll -> poll.result().isPresent());
             });
-            if (poll.result().isPresent()) {
-                return poll.result().get();
+            for (Map.Entry<ByteString, FirstOperationPoll> poll : byHistory.entrySet()) {
+                if (poll.getValue().result().isPresent()) {
+                    history = history.or(() -> Optional.of(new Digest(poll.getKey())));
+                    return poll.getValue().result().get();
+                }
             }
             failIfNotPermitted();
         }
@@ -172,6 +192,25 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         }
     }
 
+    /** Links on which a backup is taken. */
+    static ClientEndpoint monitor(GroupConfig config, Identity key) {
+        return start(config, key, Lane.MONITOR_LANE, Duration.ZERO);
+    }
+
+    /** The response is empty if the replica has no link. */
+    CompletableFuture<BackupResponse> askForBackup(int replica, BackupRequest.Builder request) {
+        BackupCall call = new BackupCall(lastProbe.incrementAndGet(), new CompletableFuture<>());
+        backupCalls.put(replica, call);
+        transport
+                .connection(replica, lane)
+                .ifPresentOrElse(
+                        link -> link.send(
+                                FrameKind.BACKUP,
+                                request.setNumber(call.number).build().toByteString()),
+                        () -> call.response.complete(BackupResponse.getDefaultInstance()));
+        return call.response;
+    }
+
     private GroupStatus survey() {
         long first = probe();
         await(
@@ -195,22 +234,23 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             var unused = probe();
             await(POLL, areLevel);
         }
+        ReportComparison compared = new ReportComparison(newest, new TreeMap<>(reports), history, reached);
         return new GroupStatus(newest.seats().entrySet().stream()
-                .map(seat -> seatStatus(seat.getKey(), seat.getValue(), reached))
+                .map(seat -> seatStatus(seat.getKey(), seat.getValue(), compared))
                 .toList());
     }
 
-    private SeatStatus seatStatus(int seat, SeatHolder holder, long reached) {
+    private SeatStatus seatStatus(int seat, SeatHolder holder, ReportComparison compared) {
         String address = Optional.ofNullable(routes().get(seat))
                 .map(route -> route.address().toString())
                 .orElse("");
-        LinkReport report = reports.get(seat);
+        LinkReport report = compared.reports().get(seat);
         Optional<Connection> link = transport.connection(seat, lane);
         if (report == null || link.isEmpty()) {
             return new SeatStatus(
-                    seat, holder.key(), address, holder.votes(), Condition.DOWN, Optional.empty(), describe(seat));
+                    seat, holder.key(), address, holder.votes(), Optional.empty(), Optional.empty(), describe(seat));
         }
-        Condition ifVoting = report.getSequence() >= reached ? Condition.READY : Condition.LAGGING;
+
         SelfReport own = new SelfReport(
                 report.getSequence(),
                 new Digest(report.getChainHead()),
@@ -218,13 +258,18 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 report.getLinkedPeers(),
                 link.get().hello().getNewestFormat(),
                 link.get().peerExpiry(),
+                Optional.of(report.getHistory())
+                        .filter(bytes -> !bytes.isEmpty())
+                        .map(Digest::new),
+                report.getForeignPeersList(),
+                report.getDamagedFiles(),
                 report.getServicesList().stream().map(LinkCodec::service).toList());
         return new SeatStatus(
                 seat,
                 holder.key(),
                 address,
                 holder.votes(),
-                report.getIsReady() ? ifVoting : Condition.JOINING,
+                Optional.of(compared.health(report)),
                 Optional.of(own),
                 "");
     }
@@ -297,7 +342,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
-        return LinkCodec.hello(FormatVersion.NEWEST, configurations()).setSession(session);
+        return LinkCodec.hello(FormatVersion.NEWEST, configurations())
+                .setSession(session)
+                .setHistory(history.map(Digest::bytes).orElse(ByteString.EMPTY));
     }
 
     @Override
@@ -327,6 +374,12 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             case CONFIGURATIONS -> learn(payload);
             case EVIDENCE -> judge(payload);
             case SUPERSEDED -> superseded(seat);
+            case BACKUP -> {
+                BackupResponse response = Wire.parse(BackupResponse.getDefaultInstance(), payload);
+                Optional.ofNullable(backupCalls.get(seat))
+                        .filter(call -> call.number == response.getNumber())
+                        .ifPresent(call -> call.response.complete(response));
+            }
             case REPORT -> {
                 reports.put(seat, LinkCodec.report(payload));
                 synchronized (news) {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
@@ -25,6 +27,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
@@ -76,10 +79,12 @@ final class GroupFile {
     private static GroupConfig decode(Section all, Path folder) {
         Section first = all.section("genesis");
         SortedMap<Integer, ClientId> keys = first.section("keys").entries(GroupFile::number, GroupFile::key);
-        Genesis genesis = new Genesis(
-                bytes(first.text("nonce")),
-                List.copyOf(keys.values()),
-                first.fields.containsKey("authority") ? Optional.of(key(first.text("authority"))) : Optional.empty());
+        List<ClientId> authority = first.optionalText("authority").stream()
+                .flatMap(Splitter.on(' ')::splitToStream)
+                .map(GroupFile::key)
+                .toList();
+        int threshold = first.optionalText("threshold").map(GroupFile::number).orElse(authority.size());
+        Genesis genesis = new Genesis(bytes(first.text("nonce")), List.copyOf(keys.values()), authority, threshold);
         checkArgument(
                 bytes(all.text("group")).equals(genesis.groupId().bytes()),
                 "expected the genesis that the group id covers: restore the file");
@@ -99,7 +104,8 @@ final class GroupFile {
                 all.section("replicas").entries(GroupFile::number, Address::parse),
                 all.section("clients").entries(name -> name, GroupFile::key),
                 all.section("services").entries(name -> name, value -> value),
-                folder);
+                folder,
+                all.optionalText("history").map(text -> new Digest(bytes(text))));
         for (Section read : List.of(all, first, limits)) {
             checkArgument(read.fields.isEmpty(), "found unknown fields in %s: %s", read.name, read.fields.keySet());
         }
@@ -124,22 +130,25 @@ final class GroupFile {
 
     /** Pages of links, by the last configuration that each proves. */
     private static Map<Long, String> pages(GroupConfig config) {
-        Map<Long, String> pages = new TreeMap<>();
-        ConfigurationChain written = ConfigurationChain.of(config.genesis());
-        while (written.newest().number() < config.chain().newest().number()) {
-            ByteString page = config.chain().linksAfter(written.newest().number());
-            ConfigurationChain longer = written.extendedBy(page, Ed25519.fastest());
-            checkArgument(!longer.equals(written), "expected a chain whose links are signed");
-            written = longer;
-            pages.put(written.newest().number(), Base64.getEncoder().encodeToString(page.toByteArray()));
+        ConfigurationChain proven = ConfigurationChain.of(config.genesis());
+        SortedMap<Long, ByteString> pages = config.chain().pages();
+        for (ByteString page : pages.values()) {
+            proven = proven.extendedBy(page, Ed25519.fastest());
         }
-        return pages;
+        checkArgument(proven.equals(config.chain()), "expected a chain whose links are signed");
+        return Maps.transformValues(pages, page -> Base64.getEncoder().encodeToString(page.toByteArray()));
     }
 
     static void write(GroupConfig config, Path file) {
         Map<String, Object> first = new LinkedHashMap<>();
         first.put("nonce", hex(config.genesis().nonce()));
-        config.genesis().authority().ifPresent(key -> first.put("authority", hex(key.key())));
+        List<ClientId> authority = config.genesis().authorityKeys();
+        if (!authority.isEmpty()) {
+            first.put("authority", authority.stream().map(key -> hex(key.key())).collect(Collectors.joining(" ")));
+        }
+        if (authority.size() > 1) {
+            first.put("threshold", config.genesis().authorityThreshold());
+        }
         first.put(
                 "keys",
                 Maps.transformValues(
@@ -155,6 +164,7 @@ final class GroupFile {
         rules.put("envelopeBytesMax", config.rules().envelopeBytesMax());
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("group", hex(config.genesis().groupId().bytes()));
+        config.history().ifPresent(history -> all.put("history", history.toString()));
         all.put("replicas", Maps.transformValues(config.addresses(), Address::toString));
         all.put("clients", Maps.transformValues(config.clients(), key -> hex(key.key())));
         all.put("services", config.services());
@@ -214,6 +224,10 @@ final class GroupFile {
 
         Section section(String field) {
             return new Section("'" + field + "'", fields.remove(field));
+        }
+
+        Optional<String> optionalText(String field) {
+            return fields.containsKey(field) ? Optional.of(text(field)) : Optional.empty();
         }
 
         String text(String field) {

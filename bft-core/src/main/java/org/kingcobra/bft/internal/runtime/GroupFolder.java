@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -16,24 +17,30 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.crypto.KeyFiles;
 import org.kingcobra.bft.crypto.KeyFiles.KeyFileException;
+import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -87,26 +94,54 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     }
 
     /**
-     * A group takes in replicas that have lost their votes, if enough others have not. Such a replica deletes its log when
-     * it starts, so this is checked before any starts.
+     * A group takes in replicas that have lost their votes, if enough others have not. This is checked before any replica
+     * starts, so a refusal changes no file.
      *
-     * @throws GroupStartException if more than f have lost them
+     * @return why each replica distrusts files that look intact: another's log holds a vote that its own lacks
+     * @throws GroupStartException if more than f have lost votes
      */
-    void checkVotes(Durability durability) {
-        GroupSize size = genesis.size();
-        List<String> lost = new ArrayList<>();
-        for (int seat = 0; seat < size.n() && seat - lost.size() < size.responsive(); seat++) {
-            String name = "replica " + seat + ": ";
-            try (FileStorage own = FileStorage.open(replica(path, seat))) {
-                Boot.reasonForAmnesia(own, ReplicaDisk.owner(genesis, seat), durability)
-                        .ifPresent(reason -> lost.add(name + reason));
+    Map<Integer, String> checkVotes(Durability durability) {
+        Map<Integer, String> lost = new TreeMap<>();
+        Map<Integer, Long> logged = new TreeMap<>();
+        Map<Integer, Certificate> signed = new TreeMap<>();
+        for (int seat = 0; seat < genesis.size().n(); seat++) {
+            int id = seat;
+            ByteString owner = new LogOwner(genesis.groupId(), id, genesis.groupId()).encode();
+            try (FileStorage own = FileStorage.open(replica(path, id))) {
+                Boot.reasonForAmnesia(own, owner, durability).ifPresent(reason -> lost.put(id, reason));
+                LogSalvage log = new LogSalvage(own);
+                logged.put(id, log.highestSequence(owner));
+                log.addNewestBySigner(owner, signed);
             } catch (IOException e) {
                 throw new GroupStartException(String.valueOf(e.getMessage()), e);
             }
         }
-        if (lost.size() > size.f()) {
-            throw new GroupStartException("expected the votes of at least " + size.responsive() + " replicas in " + path
-                    + " (" + String.join("; ", lost) + "). Bring their files back, or begin a group in another folder");
+        Map<Integer, String> outdated = new TreeMap<>();
+        signed.forEach((id, certificate) -> {
+            if (!lost.containsKey(id) && certificate.sequence() > logged.getOrDefault(id, Long.MAX_VALUE)) {
+                outdated.put(id, ReplicaDisk.forgotten(certificate));
+            }
+        });
+        lost.putAll(outdated);
+        if (lost.size() > genesis.size().f()) {
+            throw new GroupStartException("the group in " + path + " needs the votes of "
+                    + genesis.size().responsive()
+                    + " replicas, and too many have lost theirs (replica "
+                    + Joiner.on("; replica ").withKeyValueSeparator(": ").join(lost)
+                    + "). No file was changed. Bring their files back, or found a new group on what is left: Backups.recover, or 'kingcobra recover --from "
+                    + path + "'");
+        }
+        return outdated;
+    }
+
+    /** The record of the embedded group whose folder this is or lies in, if its files {@code genesis} and {@code rules} are intact. */
+    static Optional<GroupRecord> recordAround(Path path) {
+        Path folder = Files.exists(path.resolve(GENESIS)) ? path : path.resolve("..");
+        try {
+            Genesis genesis = readGenesis(folder);
+            return Optional.of(new GroupRecord(genesis, readRules(folder)));
+        } catch (IOException | GroupStartException e) {
+            return Optional.empty(); // Each replica's folder has a record of its own.
         }
     }
 
@@ -115,14 +150,22 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * the rules of another heap would lose acknowledged commands.
      */
     static HostRules rules(Path folder, EngineSettings settings) {
-        return rules(folder, Optional.of(settings));
+        GroupConfig.Rules rules = readRules(folder);
+        EngineSettings first = new EngineSettings(
+                settings.leaderTimeoutMillis(),
+                rules.batchEnvelopesMax(),
+                rules.envelopeBytesMax(),
+                settings.formatVersion(),
+                settings.confirmedEpochMicros());
+        if (!first.equals(settings)) {
+            throw new GroupStartException(
+                    "expected the limits of the group's first start, " + first + ", got " + settings);
+        }
+        return GroupRecord.hostRules(rules);
     }
 
-    /** Compares the first start's limits only if settings are given. */
-    static HostRules rules(Path folder, Optional<EngineSettings> settings) {
+    private static GroupConfig.Rules readRules(Path folder) {
         Path file = folder.resolve(RULES);
-        String expected = "expected the group's rules in " + file
-                + ": restore the file. Folders of earlier versions cannot be opened";
         try {
             String text = Files.readString(file);
             Map<String, String> values = Splitter.on('\n')
@@ -130,30 +173,26 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                     .withKeyValueSeparator(' ')
                     .split(text);
             ToIntFunction<String> number = name -> Integer.parseInt(values.getOrDefault(name, ""));
-            HostRules rules = new HostRules(
+            GroupConfig.Rules rules = new GroupConfig.Rules(
                     number.applyAsInt("window"),
                     number.applyAsInt("checkpointInterval"),
                     number.applyAsInt("clientsMax"),
                     number.applyAsInt("rememberedBytesMax"),
-                    number.applyAsInt("pageBytes"));
-            EngineSettings first = new EngineSettings(
-                    settings.orElse(EngineSettings.DEFAULT).leaderTimeoutMillis(),
+                    number.applyAsInt("pageBytes"),
                     number.applyAsInt("batchEnvelopesMax"),
-                    number.applyAsInt("envelopeBytesMax"),
-                    settings.orElse(EngineSettings.DEFAULT).formatVersion(),
-                    settings.orElse(EngineSettings.DEFAULT).confirmedEpochMicros());
-            checkArgument(text.equals(rulesText(rules, first)), "its digest differs");
-            if (settings.isPresent() && !first.equals(settings.get())) {
-                throw new GroupStartException(
-                        "expected the limits of the group's first start, " + first + ", got " + settings.get());
-            }
+                    number.applyAsInt("envelopeBytesMax"));
+            checkArgument(text.equals(rulesText(rules)), "its digest differs");
+
             return rules;
         } catch (IOException | IllegalArgumentException e) {
-            throw new GroupStartException(expected, e);
+            throw new GroupStartException(
+                    "expected the group's rules in " + file
+                            + ": restore the file, or found a new group with Backups.recover",
+                    e);
         }
     }
 
-    private static String rulesText(HostRules rules, EngineSettings settings) {
+    private static String rulesText(GroupConfig.Rules rules) {
         String text = String.join(
                 "\n",
                 "window " + rules.window(),
@@ -161,8 +200,8 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                 "clientsMax " + rules.clientsMax(),
                 "rememberedBytesMax " + rules.rememberedBytesMax(),
                 "pageBytes " + rules.pageBytes(),
-                "batchEnvelopesMax " + settings.batchEnvelopesMax(),
-                "envelopeBytesMax " + settings.envelopeBytesMax());
+                "batchEnvelopesMax " + rules.batchEnvelopesMax(),
+                "envelopeBytesMax " + rules.envelopeBytesMax());
         return text + "\ndigest " + Digest.of(ByteString.copyFromUtf8(text)) + "\n";
     }
 
@@ -184,25 +223,52 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
             Path folder, FileStorage files, Genesis genesis, List<Identity> identities, GroupOptions options)
             throws IOException, KeyFileException {
         for (int seat = 0; seat < identities.size(); seat++) {
-            Path key = key(folder, seat);
             Path replica = replica(folder, seat);
-            if (hasLog(replica)) {
+            if (hasLog(replica) || !SetAsideFolder.in(replica).isEmpty()) {
                 throw new GroupStartException("expected the file " + GENESIS + " beside " + replica
                         + ", which was in use: restore it, or choose another folder");
             }
+        }
+        for (int seat = 0; seat < identities.size(); seat++) {
+            try (FileStorage own = FileStorage.open(replica(folder, seat))) {
+                own.files().forEach(own::delete);
+                write(folder, own, () -> FirstBoot.init(own));
+            }
+        }
+        HostRules rules = SmartEngine.rulesForThisHeap(options, identities.size());
+        describe(
+                folder,
+                files,
+                genesis,
+                SmartEngine.groupRules(
+                        rules,
+                        options.settings().batchEnvelopesMax(),
+                        options.settings().envelopeBytesMax()),
+                identities);
+    }
+
+    /** Makes a group of a folder whose replicas' folders are written already. */
+    static void describe(Path folder, GroupRecord group, List<Identity> identities) throws IOException {
+        try (FileStorage files = FileStorage.open(folder)) {
+            describe(folder, files, group.genesis(), group.rules(), identities);
+        } catch (KeyFileException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void describe(
+            Path folder, FileStorage files, Genesis genesis, GroupConfig.Rules rules, List<Identity> identities)
+            throws IOException, KeyFileException {
+        for (int seat = 0; seat < identities.size(); seat++) {
+            Path key = key(folder, seat);
             Files.deleteIfExists(key); // of a set-up that did not end
             KeyFiles.write(key, identities.get(seat), PASSWORD);
             try (FileChannel written = FileChannel.open(key, StandardOpenOption.WRITE)) {
                 written.force(true);
             }
-            try (FileStorage own = FileStorage.open(replica)) {
-                own.files().forEach(own::delete);
-                write(folder, own, () -> FirstBoot.init(own));
-            }
         }
-        String rules = rulesText(SmartEngine.rulesForThisHeap(options, identities.size()), options.settings());
         files.delete(RULES);
-        write(folder, files, () -> files.append(RULES, ByteString.copyFromUtf8(rules)));
+        write(folder, files, () -> files.append(RULES, ByteString.copyFromUtf8(rulesText(rules))));
         write(folder, files, () -> files.append(GENESIS, encode(genesis)));
     }
 
@@ -211,7 +277,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
             return false;
         }
         try (Stream<Path> files = Files.list(replica)) {
-            return files.anyMatch(file -> file.getFileName().toString().startsWith("log-"));
+            return files.anyMatch(file -> file.getFileName().toString().matches("(log|snapshot|pages)-.*"));
         }
     }
 
@@ -243,7 +309,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         return HexFormat.of().formatHex(bytes.toByteArray()) + "\n";
     }
 
-    static Genesis readGenesis(Path folder) throws IOException {
+    private static Genesis readGenesis(Path folder) throws IOException {
         return decode(folder, ByteString.copyFrom(Files.readAllBytes(folder.resolve(GENESIS))));
     }
 

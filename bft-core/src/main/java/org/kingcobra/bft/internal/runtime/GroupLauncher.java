@@ -2,9 +2,9 @@ package org.kingcobra.bft.internal.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -51,7 +51,7 @@ public final class GroupLauncher implements Replicas.Launcher {
             checkArgument(options.folder().isEmpty(), "expected engine %s for a group in a folder", SmartEngine.NAME);
             group = ordered(genesis, identities, options, List.of(mounts), wrapper);
         } else if (options.folder().isEmpty()) {
-            group = smart(genesis, identities, options, List.of(mounts), wrapper);
+            group = smart(new Founders(genesis, identities, Map.of()), options, List.of(mounts), wrapper);
         } else {
             GroupFolder folder = GroupFolder.open(options.folder().get().path(), genesis, identities, options);
             if (options.nonce().isPresent() && !folder.genesis().equals(genesis)) {
@@ -59,30 +59,32 @@ public final class GroupLauncher implements Replicas.Launcher {
                         "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());
             }
 
-            folder.checkVotes(options.folder().get().durability());
-            group = smart(folder.genesis(), folder.identities(), options, List.of(mounts), wrapper);
+            Map<Integer, String> outdated =
+                    folder.checkVotes(options.folder().get().durability());
+            group = smart(
+                    new Founders(folder.genesis(), folder.identities(), outdated), options, List.of(mounts), wrapper);
         }
         try {
             group.agreeOnServicesAndTime();
-            if (options.folder().isPresent()) {
-                StoredGroup.recordServices(options.folder().get().path(), List.of(mounts));
-            }
+
             return group;
-        } catch (IOException e) {
-            group.close();
-            throw new GroupStartException("expected to write to the group's folder: " + e, e);
         } catch (CompletionException e) {
             group.close();
             throw new GroupStartException("the group did not agree on its services and a time: " + e.getCause(), e);
         }
     }
 
+    /**
+     * The replicas that a group starts with.
+     *
+     * @param outdated why some must distrust their files, by replica id
+     */
+    private record Founders(Genesis genesis, List<Identity> identities, Map<Integer, String> outdated) {}
+
     private static EmbeddedGroup smart(
-            Genesis genesis,
-            List<Identity> identities,
-            GroupOptions options,
-            List<Mount> mounts,
-            UnaryOperator<Links> wrapper) {
+            Founders founders, GroupOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
+        Genesis genesis = founders.genesis();
+        List<Identity> identities = founders.identities();
         DirectLinks direct = new DirectLinks(genesis);
         List<SmartReplica> replicas = direct.replicas;
         Links links = wrapper.apply(direct);
@@ -91,6 +93,7 @@ public final class GroupLauncher implements Replicas.Launcher {
         for (int seat = 0; seat < identities.size(); seat++) {
             replicas.add(factory.apply(new Member(genesis, seat, identities.get(seat))));
         }
+        founders.outdated().forEach((seat, reason) -> replicas.get(seat).distrustFiles(reason));
         boolean isStarted = false;
         try {
             OrderingEngine engine = new SmartEngine(direct, factory, links, options);

@@ -3,7 +3,10 @@ package org.kingcobra.bft.internal.runtime;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
@@ -13,6 +16,7 @@ import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkBusy;
+import org.kingcobra.bft.internal.wire.LinkChainHead;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.internal.wire.LinkMark;
 import org.kingcobra.bft.internal.wire.LinkRead;
@@ -75,6 +79,31 @@ public final class LinkCodec {
                 .toByteString();
     }
 
+    static ByteString encode(ReplicaMonitor.ChainHead head) {
+        return LinkChainHead.newBuilder()
+                .setSequence(head.sequence())
+                .setChainHead(head.head().bytes())
+                .build()
+                .toByteString();
+    }
+
+    static ReplicaMonitor.ChainHead chainHead(ByteString payload) throws InvalidProtocolBufferException {
+        LinkChainHead head = Wire.parse(LinkChainHead.getDefaultInstance(), payload);
+        return new ReplicaMonitor.ChainHead(head.getSequence(), new Digest(sized(head.getChainHead(), Digest.BYTES)));
+    }
+
+    static String encode(Health health) {
+        return health.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** A state that only a later release knows counts as one in which the replica does not vote. */
+    static Health health(String name) {
+        return Stream.of(Health.values())
+                .filter(known -> encode(known).equals(name))
+                .findFirst()
+                .orElse(Health.NOT_VOTING);
+    }
+
     static long number(ByteString payload) throws InvalidProtocolBufferException {
         return Longs.fromByteArray(sized(payload, Long.BYTES).toByteArray());
     }
@@ -102,6 +131,7 @@ public final class LinkCodec {
     public static LinkReport report(ByteString payload) throws InvalidProtocolBufferException {
         LinkReport report = Wire.parse(LinkReport.getDefaultInstance(), payload);
         var unused = sized(report.getChainHead(), Digest.BYTES);
+        var unusedHistory = sized(report.getHistory(), report.getHistory().isEmpty() ? 0 : Digest.BYTES);
         return report;
     }
 

@@ -45,14 +45,7 @@ public final class NetworkLauncher implements Replicas.Networking {
         checkArgument(heapBytes >= HEAP_BYTES_MIN, "expected a heap of at least %s MiB", HEAP_BYTES_MIN >> 20);
         int envelopeBytes = (int) Math.min(Limits.ENVELOPE_BYTES_MAX, heapBytes / ENVELOPES_PER_HEAP);
         HostRules host = SmartEngine.rulesForBatches(heapBytes, envelopeBytes).withinHeap(heapBytes);
-        return new GroupConfig.Rules(
-                host.window(),
-                host.checkpointInterval(),
-                host.clientsMax(),
-                Math.toIntExact(host.rememberedBytesMax()),
-                host.pageBytes(),
-                EngineSettings.DEFAULT.batchEnvelopesMax(),
-                envelopeBytes);
+        return SmartEngine.groupRules(host, EngineSettings.DEFAULT.batchEnvelopesMax(), envelopeBytes);
     }
 
     @Override
@@ -125,7 +118,7 @@ public final class NetworkLauncher implements Replicas.Networking {
         return ClientEndpoint.status(config, timeout);
     }
 
-    private static void requireNetty() {
+    static void requireNetty() {
         try {
             Class.forName("io.netty.handler.ssl.SslHandler", false, NetworkLauncher.class.getClassLoader());
         } catch (ClassNotFoundException e) {

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -9,16 +11,23 @@ import java.net.InetSocketAddress;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
@@ -31,30 +40,37 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.backup.LogOwner;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.net.NetworkThreads;
 import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.wire.LinkHistory;
 import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.StateImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The life of one replica on the network: its folder, its port, its first boot, its clock and its stop. */
+/** The life of one replica on the network: its folder, its port, its first boot, its history, its clock and its stop. */
 final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkReplica.class);
     private static final long TIMER_MILLIS = 50;
 
-    /** How long a first boot waits for a peer that neither answers nor refuses connections. */
+    /** How long a start waits for a peer that neither answers nor refuses connections. */
     private static final Duration WITNESS_GRACE = Duration.ofSeconds(5);
 
     /** Its own commands never time out: one that was given up would hold the floor below a later REJOIN. */
@@ -63,6 +79,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     final ReplicaEndpoint endpoint;
     private final SmartReplica replica;
     private final BootWitness boots;
+    private final HistoryWatch histories;
+    private final ReplicaDisk disk;
     private final UnaryOperator<Links> wrapper;
     private final ReplicaClocks clock;
     private final NetworkThreads threads =
@@ -71,7 +89,19 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private final Executor bootWork = MoreExecutors.newSequentialExecutor(workers);
     private final AtomicBoolean isStopping = new AtomicBoolean();
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final long startNanos = System.nanoTime();
+
+    /** The newest vote of this replica that each peer has shown, until it is compared with the log. */
+    private final Map<Integer, Certificate> shownVotes = new ConcurrentHashMap<>();
+
+    /** The newest vote of each peer in the files that this replica has set aside. */
+    private volatile Map<Integer, Certificate> setAsideVotes = Map.of();
+
+    /** When the peers could first connect. */
+    private volatile long startNanos;
+
+    /** Whether the peers have had their chance to show that its folder is outdated. Until then it orders nothing. */
+    private volatile boolean isCleared;
+
     private volatile Optional<String> failure = Optional.empty();
     private volatile boolean isRetired;
 
@@ -102,6 +132,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         this.endpoint = new ReplicaEndpoint(
                 config, member, setup, workers, this, handler -> new Transport(threads, tls, settings, handler));
         this.replica = endpoint.replica;
+
+        this.disk = setup.disk();
+        this.histories = new HistoryWatch(
+                member, boots, setup.settings(), (peer, message) -> endpoint.send(peer, FrameKind.FOUNDING, message));
         this.clock = new ReplicaClocks(List.of(replica), GroupOptions.DEFAULT.withSettings(engine));
     }
 
@@ -121,7 +155,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                     setup,
                     affordable(id, options.limits()),
                     tls,
-                    new BootWitness(data, member),
+                    new BootWitness(data, member, config.history()),
                     wrapper,
                     options.settings());
             server.start(address);
@@ -185,13 +219,18 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             replica.attach(own);
             replica.replies.attach(own.id(), own);
             replica.onStop(() -> stopSoon(Optional.of(replica.stopReason())));
-            if (boots.isPending()) {
-                LOG.info("replica {} has an empty folder, and asks its peers whether this is its first boot", id());
+            if (boots.wasDamaged()) {
+                replica.monitor.damaged("has replaced the damaged file boots/record in its folder");
+            }
+            if (boots.history().isEmpty()) {
+                LOG.info(
+                        "replica {} has an empty folder, and asks its peers whether the group has started before",
+                        id());
                 endpoint.followChain(endpoint.configurations());
             } else {
-                replica.start();
-                replica.awaitReplay();
+                load();
             }
+            startNanos = System.nanoTime();
             endpoint.transport.start();
             workers.every(this::onTimer, TIMER_MILLIS);
             isStarted = true;
@@ -204,43 +243,156 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
+    /** Starts the replica from its folder, in the folder's history. */
+    private void load() throws IOException {
+        Digest history = boots.history().orElseThrow();
+        replica.replies.enter(history);
+        replica.start();
+        replica.awaitReplay();
+        setAsideVotes =
+                disk.setAsideCertificates(new LogOwner(endpoint.genesis().groupId(), id(), history));
+    }
+
     private void onTimer() {
-        if (!replica.isStarted()) {
-            startIfDecided();
-        } else if (replica.afterInputs(
+        guarded(this::advance);
+        if (isCleared
+                && replica.afterInputs(
                         Inbox.OWN,
                         node -> takesPart = node.takesPart() && node.host().hasServices())
                 && takesPart) {
             if (!hasToldTime) {
                 hasToldTime = true;
+                markStart();
                 clock.tellNowUnlessClosed();
             }
             clock.onTimer(System.nanoTime());
         }
     }
 
-    @SuppressWarnings("IllegalCatch") // A thread boundary: a service's constructor may throw anything.
-    private synchronized void startIfDecided() {
-        if (isStopping.get()) {
-            return;
-        }
+    private void markStart() {
         try {
-            boolean hasWaited = System.nanoTime() - startNanos > WITNESS_GRACE.toNanos()
-                    || endpoint.routes().keySet().stream()
-                            .allMatch(seat -> boots.hasHeard(seat)
-                                    || !endpoint.transport.problem(seat).isEmpty());
-            boots.decide(
-                    hasWaited,
-                    endpoint.sequence() > 0,
-                    endpoint.configurations().newest().number() > 0);
-            if (!boots.isPending()) {
-                replica.start();
-                endpoint.transport.linkedSeats().forEach(replica::linked);
-            }
+            var unused = replica.submitAsReplica(HostCommands.started(endpoint.session));
+        } catch (ClientException e) {
+            LOG.debug("replica {} ended before it could mark its start", id());
+        }
+    }
+
+    /** A step that may use the replica's folder. */
+    private interface FolderTask {
+        void run() throws IOException;
+    }
+
+    @SuppressWarnings("IllegalCatch") // A thread boundary: a service's constructor may throw anything.
+    private void guarded(FolderTask task) {
+        try {
+            task.run();
         } catch (IOException | RuntimeException | Error e) {
             LOG.error("replica {} cannot start", id(), e);
             stopSoon(Optional.of("it could not start: " + e));
         }
+    }
+
+    /** Acts on what the peers have said: finds the history, starts in it, and leaves it if it is not the group's. */
+    private synchronized void advance() throws IOException {
+        if (isStopping.get()) {
+            return;
+        }
+        Configuration group = endpoint.configurations().newest();
+        boolean hasWaited = isCleared || hasWaited();
+        if (boots.isPending()) {
+            boots.decide(hasWaited, endpoint.sequence() > 0, group.number() > 0);
+        }
+        if (!boots.isPending()) {
+            histories.advance(group, hasWaited);
+        }
+        if (boots.history().isEmpty()) {
+            return;
+        }
+        if (!replica.isStarted()) {
+            load();
+            endpoint.transport.linkedSeats().forEach(this::announceHistory);
+        }
+        replica.monitor.setOutnumbered(histories.isOutnumbered(group));
+        histories.reasonToStop(group).ifPresent(reason -> {
+            replica.close(); // In good order, so that its log holds all votes in mode ASYNC too.
+            endpoint.transport.linkedSeats().forEach(this::announceHistory); // So that 'status' can say why it is gone.
+            replica.halt(reason);
+        });
+        compareShownVotes();
+        if (hasWaited && !isCleared && replica.isRunning()) {
+            isCleared = true;
+            endpoint.transport.linkedSeats().forEach(replica::linked);
+        }
+    }
+
+    /** Whether each peer has answered or is out of reach, or the grace period is over. */
+    private boolean hasWaited() {
+        return System.nanoTime() - startNanos > WITNESS_GRACE.toNanos()
+                || endpoint.configurations().newest().voters().stream()
+                        .filter(peer -> peer != id())
+                        .allMatch(peer -> (histories.hasHeard(peer) && (!boots.isPending() || boots.hasHeard(peer)))
+                                || !endpoint.transport.problem(peer).isEmpty());
+    }
+
+    /** On a vote of its own that its files lack: set them aside, and rejoin as a new incarnation. */
+    private void compareShownVotes() throws IOException {
+        for (int peer : List.copyOf(shownVotes.keySet())) {
+            Certificate vote = requireNonNull(shownVotes.remove(peer));
+            if (replica.isRunning() && replica.lookAtNode(node -> node.hasForgotten(vote))) {
+                replica.end();
+                replica.distrustFiles(ReplicaDisk.forgotten(vote));
+                load();
+                endpoint.transport.linkedSeats().forEach(replica::linked);
+            }
+        }
+    }
+
+    @Override
+    public void announceHistory(int peer) {
+        Consumer<Optional<Certificate>> announce = logged -> {
+            LinkHistory.Builder own = histories.announcement();
+            Stream.concat(logged.stream(), Stream.ofNullable(setAsideVotes.get(peer)))
+                    .max(Comparator.comparingLong(Certificate::sequence))
+                    .ifPresent(vote -> own.setYourVote(MessageCodec.encode(vote)));
+            endpoint.send(peer, FrameKind.HISTORY, own.build().toByteString());
+        };
+        if (!replica.afterInputs(Inbox.OWN, node -> announce.accept(node.newestSignedBy(peer)))) {
+            announce.accept(Optional.empty());
+        }
+    }
+
+    @Override
+    public void onHistory(int peer, LinkHistory announcement) {
+        bootWork.execute(() -> {
+            MessageCodec.decodeCertificate(announcement.getYourVote()).ifPresent(vote -> shownVotes.put(peer, vote));
+            histories.onAnnouncement(peer, announcement);
+            guarded(this::advance);
+        });
+    }
+
+    @Override
+    public void onFounding(int peer, ByteString message) {
+        bootWork.execute(() -> guarded(() -> histories.onFoundingMessage(peer, message)));
+    }
+
+    @Override
+    public void unlinked(int peer) {
+        bootWork.execute(() -> histories.onUnlinked(peer));
+    }
+
+    @Override
+    public Optional<Digest> history() {
+        return boots.history();
+    }
+
+    @Override
+    public Set<Integer> foreignPeers() {
+        return histories.foreignPeers();
+    }
+
+    @Override
+    public boolean isCleared() {
+        return isCleared;
     }
 
     @Override
@@ -262,6 +414,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             } catch (IOException e) {
                 LOG.warn("replica {} cannot record the boot of replica {}: {}", id(), seat, e.toString());
             }
+            guarded(() -> histories.onToken(seat, token));
         });
     }
 

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -48,10 +50,10 @@ final class PeerLog {
     }
 
     /** Keeps the first proof against each key. */
-    void report(Evidence evidence, ConfigurationChain chain) {
-        ReplicaFault fault = fault(evidence);
+    void report(Evidence evidence, Membership membership) {
+        ReplicaFault fault = fault(evidence, MessageCodec.encode(evidence, membership));
         monitor.note(fault.replica(), Conduct.PROOF);
-        if (proofs.putIfAbsent(evidence.accusedKey(chain), fault) == null) {
+        if (proofs.putIfAbsent(evidence.accusedKey(membership.chain()), fault) == null) {
             LOG.warn("replica {} has proof that replica {} is faulty: {}", seat, fault.replica(), fault.kind());
         }
     }
@@ -60,11 +62,11 @@ final class PeerLog {
         return List.copyOf(proofs.values());
     }
 
-    static ReplicaFault fault(Evidence evidence) {
+    static ReplicaFault fault(Evidence evidence, ByteString encoded) {
         ReplicaFault.Kind kind = evidence instanceof Evidence.Equivocation
                 ? ReplicaFault.Kind.VOTED_TWICE
                 : ReplicaFault.Kind.PROPOSED_A_FORGERY;
-        return new ReplicaFault(kind, evidence.accused(), MessageCodec.encode(evidence));
+        return new ReplicaFault(kind, evidence.accused(), encoded);
     }
 
     /** The key that one of these proofs is against. Its seat may have had several. */

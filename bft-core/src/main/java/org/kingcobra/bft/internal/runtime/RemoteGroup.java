@@ -215,7 +215,7 @@ abstract class RemoteGroup implements GroupAccess {
             return; // A retired key may sign anything, and its seat may have a successor.
         }
         proofs.putIfAbsent(
-                convicted, PeerLog.fault(MessageCodec.decodeEvidence(evidence).orElseThrow()));
+                convicted, PeerLog.fault(MessageCodec.decodeEvidence(evidence).orElseThrow(), evidence));
     }
 
     @Override

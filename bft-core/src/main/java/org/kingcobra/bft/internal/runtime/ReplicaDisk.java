@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -13,16 +14,22 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
+import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.ArchiveStore;
 
 /** Where one replica keeps what outlives its crashes: in its folder, or in memory. Open from one start to the next stop. */
@@ -32,13 +39,16 @@ final class ReplicaDisk {
 
     private final Optional<Path> folder;
     private final Durability durability;
-    private final ByteString owner;
+
     private final MemoryStorage memory = new MemoryStorage();
     private volatile Optional<FileStorage> files = Optional.empty();
 
-    ReplicaDisk(Optional<GroupOptions.Folder> own, Genesis genesis, int seat, FormatVersion format) {
+    /** Why its next start must set the files aside although they look intact. */
+    private volatile Optional<String> distrust = Optional.empty();
+
+    ReplicaDisk(Optional<GroupOptions.Folder> own, FormatVersion format) {
         this.format = format;
-        this.owner = owner(genesis, seat);
+
         this.folder = own.map(GroupOptions.Folder::path);
         this.durability = own.map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
         FirstBoot.init(memory);
@@ -50,15 +60,52 @@ final class ReplicaDisk {
      * @throws GroupStartException if the device fails or has no room, or somebody else uses the folder
      */
     Boot start(ReplicaConfig parts) {
+        Membership membership = parts.replica().membership();
+        ByteString owner = new LogOwner(membership.group(), parts.replica().seat(), membership.history()).encode();
         LogSettings log =
                 new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES).writing(format);
-        return Boot.from(open(), log, durability, parts, new Digest(Identities.nonce()))
-                .orElseThrow(() -> new GroupStartException("expected room for a replica in " + folder));
+        Digest nonce = new Digest(Identities.nonce());
+        Optional<Boot> boot = distrust.isPresent()
+                ? Boot.amnesiac(open(), log, durability, parts, new Boot.Amnesia(nonce, distrust.get()))
+                : Boot.from(open(), log, durability, parts, nonce);
+        distrust = distrust.filter(reason -> boot.isEmpty());
+        return boot.orElseThrow(() -> new GroupStartException(
+                "the disk of " + folder.map(Path::toString).orElse("the replica")
+                        + " is full: make room, and start the replica again"));
     }
 
-    /** What marks a replica's files as its own. */
-    static ByteString owner(Genesis genesis, int seat) {
-        return genesis.groupId().bytes().concat(ByteString.copyFrom(new byte[] {(byte) seat}));
+    /** The reason for distrust if a certificate holds a vote of this replica that its files lack. */
+    static String forgotten(Certificate certificate) {
+        return "it has voted on batch " + certificate.sequence()
+                + ", and its files lack that vote: they are an old copy, or have lost their end";
+    }
+
+    /** The next start sets the files aside. The reason is a clause that can follow "because". */
+    void distrust(String reason) {
+        distrust = Optional.of(reason);
+    }
+
+    /** Writes the group's record beside the log, unless it is there already. Returns whether it has replaced a damaged one. */
+    boolean describe(GroupRecord group) throws IOException {
+        if (folder.isEmpty()) {
+            return false;
+        }
+        ByteString before = new ReadOnlyStorage(folder.get()).read(GroupRecord.FILE);
+        ByteString content = group.toFile();
+        if (before.equals(content)) {
+            return false;
+        }
+        GroupFolder.replace(folder.get().resolve(GroupRecord.FILE), content);
+        return !before.isEmpty() && GroupRecord.fromFile(before).isEmpty();
+    }
+
+    /** The newest certificate with each replica's signature, among the files of this history that were set aside. */
+    Map<Integer, Certificate> setAsideCertificates(LogOwner owner) throws IOException {
+        Map<Integer, Certificate> newest = new TreeMap<>();
+        for (Path aside : SetAsideFolder.in(folder.orElseThrow())) {
+            new LogSalvage(new ReadOnlyStorage(aside)).addNewestBySigner(owner.encode(), newest);
+        }
+        return newest;
     }
 
     private Storage open() {

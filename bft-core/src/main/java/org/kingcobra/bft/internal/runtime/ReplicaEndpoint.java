@@ -7,23 +7,30 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
 import org.kingcobra.bft.internal.order.Refusal;
+import org.kingcobra.bft.internal.replica.BootToken;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.wire.LinkHistory;
 import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -31,6 +38,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Wire;
 
@@ -46,6 +54,25 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         /** A peer has answered this replica's boot token. */
         void hear(int seat, LinkWitness answer);
 
+        /** Sends a peer this replica's history, and the newest vote of that peer that it holds. */
+        void announceHistory(int peer);
+
+        void onHistory(int peer, LinkHistory announcement);
+
+        /** A message of the replicas that found a history. */
+        void onFounding(int peer, ByteString message);
+
+        void unlinked(int peer);
+
+        /** Empty until the replica has founded or joined one. */
+        Optional<Digest> history();
+
+        /** The peers that last announced another history. */
+        Set<Integer> foreignPeers();
+
+        /** Whether the peers have had their chance to show that the replica's folder is outdated. */
+        boolean isCleared();
+
         /** Runs the task when the tokens and answers so far are handled. */
         void afterBootFrames(Runnable task);
 
@@ -54,6 +81,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         /** What the replica sends through: these links, unless a test puts faults between. */
         Links wrap(Links direct);
     }
+
+    /** Two certificates and the boot tokens of the largest group, with room to spare. */
+    private static final int HISTORY_BYTES_MAX = 64 << 10;
 
     final SmartReplica replica;
     final Transport transport;
@@ -89,11 +119,25 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         return node.order()
                         .filter(order -> order.takesPart() && !order.isDiverged())
                         .isPresent()
+                && owner.isCleared()
                 && node.hasArchive()
                 && node.isAnnounced()
                 && node.host().agreedTimeMicros() > 0
-                && 1 + transport.linkedSeats().stream().filter(newest::votes).count()
+                && 1
+                                + transport.linkedSeats().stream()
+                                        .filter(newest::votes)
+                                        .filter(this::isInOwnHistory)
+                                        .count()
                         >= newest.size().quorum();
+    }
+
+    private boolean isInOwnHistory(int peer) {
+        return !owner.foreignPeers().contains(peer);
+    }
+
+    /** Whether ordering and state transfer may use the links to this peer. */
+    private boolean ordersWith(int peer) {
+        return owner.isCleared() && isInOwnHistory(peer);
     }
 
     @Override
@@ -129,6 +173,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
         return LinkCodec.hello(format, configurations())
                 .setSession(session)
+                .setHistory(owner.history().map(Digest::bytes).orElse(ByteString.EMPTY))
                 .setConfigurations(peers.map(
                                 dialer -> configurations().linksAfter(Math.max(0, dialer.getConfiguration())))
                         .orElse(ByteString.EMPTY));
@@ -146,6 +191,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         replica.replies.attach(connection.key(), new ClientSessions.FrameSink(connection::send));
         connection.send(FrameKind.HEARTBEAT, LinkCodec.encode(replica.executed()));
         connection.send(FrameKind.BOOT_TOKEN, owner.bootToken());
+        owner.announceHistory(seat);
         replica.linked(seat);
         restore(seat);
     }
@@ -153,20 +199,35 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public void unlinked(int seat) {
         replica.unlinked(seat);
+        owner.unlinked(seat);
     }
 
     @Override
     public void fromReplica(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
+            case BOOT_TOKEN ->
+                owner.witness(
+                        seat, requireNonNull(routes().get(seat)).key(), LinkCodec.sized(payload, BootToken.BYTES));
+            case WITNESS -> owner.hear(seat, Wire.parse(LinkWitness.getDefaultInstance(), payload));
+            case HISTORY ->
+                owner.onHistory(
+                        seat,
+                        Wire.parse(LinkHistory.getDefaultInstance(), LinkCodec.atMost(payload, HISTORY_BYTES_MAX)));
+            case FOUNDING -> owner.onFounding(seat, payload);
+            default -> {
+                if (isInOwnHistory(seat)) {
+                    fromPeer(seat, kind, payload);
+                }
+            }
+        }
+    }
+
+    private void fromPeer(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+        switch (kind) {
             case ORDERING -> enqueue(seat, Links.Topic.ORDER, payload);
             case TRANSFER -> enqueue(seat, Links.Topic.STATE, payload);
             case REQUEST -> request(seat, payload);
-            case BOOT_TOKEN ->
-                owner.witness(
-                        seat,
-                        requireNonNull(routes().get(seat)).key(),
-                        LinkCodec.sized(payload, BootWitness.TOKEN_BYTES));
-            case WITNESS -> owner.hear(seat, Wire.parse(LinkWitness.getDefaultInstance(), payload));
+            case CHAIN_HEAD -> replica.monitor.heard(seat, LinkCodec.chainHead(payload));
             default -> receive(seat, kind, payload);
         }
     }
@@ -184,7 +245,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     private void enqueue(int seat, Links.Topic topic, ByteString payload) {
         Transport.Route route = routes().get(seat);
-        if (route != null) {
+        if (route != null && ordersWith(seat)) {
             replica.receive(new Input.Frame(seat, Optional.of(route.key()), topic, payload));
         }
     }
@@ -208,17 +269,52 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public void fromClient(Connection connection, FrameKind kind, ByteString payload)
             throws InvalidProtocolBufferException {
-        if (kind != FrameKind.PROBE) {
-            sessions.receive(connection, kind, payload);
+        switch (kind) {
+            case PROBE -> report(connection, LinkCodec.number(payload));
+            case BACKUP -> serveBackup(connection, Wire.parse(BackupRequest.getDefaultInstance(), payload));
+            default -> sessions.receive(connection, kind, payload);
+        }
+    }
+
+    /** A backup holds all data of the services, so only the authority and the replicas get one. */
+    private void serveBackup(Connection connection, BackupRequest request) {
+        Configuration newest = configurations().newest();
+        BackupResponse.Builder nothing = BackupResponse.newBuilder().setNumber(request.getNumber());
+        int seat = newest.seatOf(connection.key());
+        if (seat < 0 && !newest.isAuthorityKey(connection.key())) {
+            nothing.setRefusal("key " + connection.key().abbreviated()
+                    + " belongs neither to the authority nor to a replica: use one that does");
+        } else if (owner.isCleared()) {
+            var unused = replica.answerBackup(seat < 0 ? SmartReplica.AUTHORITY : seat, request)
+                    .thenAccept(response ->
+                            transport.execute(() -> connection.send(FrameKind.BACKUP, response.toByteString())));
             return;
         }
+        connection.send(FrameKind.BACKUP, nothing.build().toByteString());
+    }
+
+    /** A monitor gets an answer at once if the replica's thread does not turn. */
+    private void report(Connection connection, long probe) {
+        Health health = replica.monitor.health();
         LinkReport.Builder report = LinkReport.newBuilder()
-                .setNumber(LinkCodec.number(payload))
+                .setNumber(probe)
+                .setHistory(owner.history().map(Digest::bytes).orElse(ByteString.EMPTY))
+                .setHealth(LinkCodec.encode(replica.isStarted() ? health : Health.STARTING))
+                .setDamagedFiles(replica.monitor.count(ReplicaMetrics.Count.DAMAGED_FILES))
+                .addAllForeignPeers(owner.foreignPeers())
                 .setChainHead(genesis().groupId().bytes())
                 .setLeader(-1)
                 .setLinkedPeers(transport.linkedSeats().size());
         ClientId asker = connection.key();
-        if (!replica.afterInputs(node -> connection.send(FrameKind.REPORT, complete(report, node, asker)))) {
+        if (connection.hello().getLane() == Lane.MONITOR_LANE && (health == Health.BUSY || health == Health.STUCK)) {
+            ReplicaMonitor.ChainHead last = replica.monitor.lastHead();
+            connection.send(
+                    FrameKind.REPORT,
+                    report.setSequence(last.sequence())
+                            .setChainHead(last.head().bytes())
+                            .build()
+                            .toByteString());
+        } else if (!replica.afterInputs(node -> connection.send(FrameKind.REPORT, complete(report, node, asker)))) {
             connection.send(FrameKind.REPORT, report.build().toByteString());
         }
     }
@@ -229,10 +325,14 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         node.order().ifPresent(order -> {
             report.setLeader(order.membership().leader(order.regency().regency()));
             order.readMark()
-                    .filter(mark -> host.agreedTimeMicros() > 0 && mark.executed() == host.sequence())
+                    .filter(mark ->
+                            owner.isCleared() && host.agreedTimeMicros() > 0 && mark.executed() == host.sequence())
                     .map(LinkCodec::encode)
                     .ifPresent(report::setMark);
         });
+        if (node.order().isEmpty()) {
+            report.setHealth(LinkCodec.encode(Health.DISK_FULL));
+        }
         return report.setFirstFree(host.firstFreeOperation(asker))
                 .setSequence(host.sequence())
                 .setChainHead(host.chainHead().bytes())
@@ -264,13 +364,18 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     public ByteString heartbeat() {
         sessions.informAll();
         searchIfLost(transport);
+        if (owner.isCleared()) {
+            broadcast(FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor.lastHead()));
+        }
         return LinkCodec.encode(replica.executed());
     }
 
     private final class TransportLinks implements Links {
         @Override
         public void send(int from, int to, Topic topic, ByteString message) {
-            ReplicaEndpoint.this.send(to, topic == Topic.ORDER ? FrameKind.ORDERING : FrameKind.TRANSFER, message);
+            if (ordersWith(to)) {
+                ReplicaEndpoint.this.send(to, topic == Topic.ORDER ? FrameKind.ORDERING : FrameKind.TRANSFER, message);
+            }
         }
 
         @Override

@@ -4,6 +4,8 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +23,7 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
@@ -38,6 +41,7 @@ import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.internal.replica.ForkException;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
@@ -86,6 +90,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     private ReplicaNode node;
     private Map<Integer, ClientId> peerKeys = Map.of();
     private boolean isHandingOver;
+    private long describedConfiguration = -1;
     private volatile boolean isAlive = true;
     private volatile boolean isClosing;
     private @Nullable Message lastSent;
@@ -99,11 +104,14 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         disk = setup.disk();
         inbox = new Inbox(setup.inboxBytes());
         thread = ServiceThread.ordinary(seat, this);
+
         envelopes = new CheckedEnvelopes(
                 new EnvelopeCheck(genesis.groupId(), Ed25519.fastest(), setup.envelopeBytesMax()), setup.inboxBytes());
-        Membership membership = Membership.first(setup.chain(), Ed25519.fastest());
+        Membership membership =
+                Membership.first(setup.group().chain(), Ed25519.fastest()).inHistory(shell.replies.history());
         Supplier<ReplicaHost> newHost =
                 () -> ReplicaHost.upgradable(genesis, envelopes, setup.mounts(), setup.rules(), Ed25519.fastest());
+
         parts = new ReplicaConfig(
                 new Replica(membership, seat, shell.replies.identity()),
                 setup.settings(),
@@ -166,6 +174,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
             while (isAlive) {
                 if (!node.isReplaying()) {
+                    describeGroup();
                     replayed.complete(Optional.empty());
                 }
                 long micros = Math.max(0, node.nextWakeMicros() - nowMicros());
@@ -174,8 +183,8 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
             if (isClosing) {
                 step(node::stop);
             }
-        } catch (UnfitServicesException e) {
-            stopUnfit(String.valueOf(e.getMessage()));
+        } catch (UnfitServicesException | ForkException e) {
+            stopKeepingFiles(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             shell.halt("its thread was interrupted");
         } catch (Throwable thrown) {
@@ -202,13 +211,29 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     }
 
     /** The log is closed in good order, so that another release goes on from it in mode ASYNC too. */
-    private void stopUnfit(String reason) {
+    private void stopKeepingFiles(String reason) {
         isAlive = false;
         try {
             step(node::stop);
         } finally {
             shell.halt(reason);
             replayed.complete(Optional.of(reason));
+        }
+    }
+
+    /** With this record, the folder alone is enough for a recovery. It is written once the services are known to fit the log. */
+    private void describeGroup() {
+        ConfigurationChain chain = node.configurations();
+        if (describedConfiguration != chain.newest().number()) {
+            describedConfiguration = chain.newest().number();
+            try {
+                if (disk.describe(shell.record(chain))) {
+                    damaged("has replaced the damaged file '" + GroupRecord.FILE + "' in its folder");
+                }
+            } catch (IOException | UncheckedIOException e) {
+                warn("cannot write the file '" + GroupRecord.FILE
+                        + "' in its folder, so a recovery from there needs the newest group.yaml: " + e);
+            }
         }
     }
 
@@ -383,7 +408,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     @Override
     public void executed(DecidedBatch batch, Execution execution) {
-        shell.monitor.executed();
+        shell.monitor.executed(execution.sequence(), execution.chainHead());
         shell.monitor.reached(StateTime.of(node.host()));
         shell.executed(execution);
         logSwitches();
@@ -426,7 +451,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     @Override
     public void report(Evidence evidence) {
-        shell.peers.report(evidence, node.configurations());
+        shell.peers.report(evidence, parts.replica().membership().knowing(node.configurations()));
     }
 
     @Override

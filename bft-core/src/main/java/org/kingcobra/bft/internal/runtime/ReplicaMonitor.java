@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,14 @@ final class ReplicaMonitor implements ReplicaMetrics {
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final int TIMED_BATCHES = 64;
 
+    /** A peer's chain head is compared if it is of one of so many last batches. */
+    private static final int HEADS_KEPT = 1_024;
+
+    /** The digest over all batches up to a sequence, and over their results. */
+    record ChainHead(long sequence, Digest head) {
+        static final ChainHead NONE = new ChainHead(0, Digest.ZERO);
+    }
+
     private final int seat;
     private final LongSupplier clockMicros;
     private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
@@ -50,6 +61,11 @@ final class ReplicaMonitor implements ReplicaMetrics {
     private volatile boolean isClockWithheld;
     private int leader = -1;
     private volatile boolean isStopped;
+    private volatile boolean isOutnumbered;
+    private final ChainHead[] heads =
+            Collections.nCopies(HEADS_KEPT, ChainHead.NONE).toArray(ChainHead[]::new);
+    private volatile ChainHead lastHead = ChainHead.NONE;
+    private boolean isSplit;
     private long executionMicros = NEVER;
     private Map<Integer, ClientId> keys = Map.of();
 
@@ -65,6 +81,10 @@ final class ReplicaMonitor implements ReplicaMetrics {
         long heardMicros = NEVER;
         long target;
         long targetMicros = NEVER;
+        volatile ChainHead claimedHead = ChainHead.NONE;
+
+        /** Whether its last chain head that could be compared differed. */
+        boolean differs;
 
         /** It has executed all that the group had at this time. */
         long levelMicros = NEVER;
@@ -105,6 +125,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
     void starting() {
         health = Health.STARTING;
         isStopped = false;
+        forgetHeads();
         sampledMicros = NEVER;
         for (SeatProgress progress : seats.values()) {
             progress.heardMicros = NEVER;
@@ -158,6 +179,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
 
     void restored(long sequence) {
         add(Count.STATE_TRANSFERS, 1);
+        forgetHeads();
         LOG.info("replica {} goes on from the state of others after batch {}", seat, sequence);
     }
 
@@ -214,7 +236,51 @@ final class ReplicaMonitor implements ReplicaMetrics {
         executionMicros = begin();
     }
 
-    void executed() {
+    private void forgetHeads() {
+        Arrays.fill(heads, ChainHead.NONE);
+        lastHead = ChainHead.NONE;
+        seats.values().forEach(progress -> progress.differs = false);
+    }
+
+    /** Of the last batch that it has executed in this run; from any thread. */
+    ChainHead lastHead() {
+        return lastHead;
+    }
+
+    /** A peer's own word; from any thread. */
+    void heard(int from, ChainHead head) {
+        progress(from).claimedHead = head;
+    }
+
+    /** From any thread. */
+    void setOutnumbered(boolean isSo) {
+        isOutnumbered = isSo;
+    }
+
+    /** Whether more than f of these voters have another chain head at the same batch. */
+    private boolean compareHeads(List<SeatProgress> voters, GroupSize size) {
+        for (SeatProgress voter : voters) {
+            ChainHead claimed = voter.claimedHead;
+            ChainHead own = heads[Math.floorMod(claimed.sequence(), HEADS_KEPT)];
+            if (own.sequence() == claimed.sequence()) {
+                voter.differs = !own.equals(claimed);
+            }
+        }
+        boolean wasSplit = isSplit;
+        isSplit = voters.stream().filter(voter -> voter.differs).count() > size.f();
+        if (isSplit && !wasSplit) {
+            LOG.error(
+                    "replica {} has other results than more than {} of its peers, up to batch {}: a service is not deterministic, or its code differs. Run 'kingcobra status'",
+                    seat,
+                    size.f(),
+                    lastHead.sequence());
+        }
+        return isSplit;
+    }
+
+    void executed(long sequence, Digest chainHead) {
+        lastHead = new ChainHead(sequence, chainHead);
+        heads[Math.floorMod(sequence, HEADS_KEPT)] = lastHead;
         end(Phase.EXECUTE, executionMicros);
     }
 
@@ -245,6 +311,11 @@ final class ReplicaMonitor implements ReplicaMetrics {
             return;
         }
         OrderingReplica order = node.order().orElse(null);
+        if (order == null && health != Health.DISK_FULL) {
+            LOG.error("replica {} has a full disk, and does not vote: make room, and it goes on by itself", seat);
+        } else if (order != null && health == Health.DISK_FULL) {
+            LOG.info("replica {} has room on its disk again", seat);
+        }
         if (order == null) {
             sampledMicros = nowMicros;
             health = Health.DISK_FULL;
@@ -289,7 +360,9 @@ final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.LAG_BATCHES, Math.max(groupSequence, executed) - executed);
         set(Level.FAULTS_TOLERATED, size.f() - (size.n() - sound));
         sampledMicros = nowMicros;
-        health = own == Health.DIVERGED ? own : found;
+        found = compareHeads(heard, size) ? Health.SPLIT : found;
+        found = own == Health.DIVERGED ? own : found;
+        health = isOutnumbered ? Health.OTHER_HISTORY : found;
     }
 
     private void set(Level level, long value) {
@@ -299,8 +372,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
     private SeatProgress progress(int replica) {
         SeatProgress known = seats.get(replica);
         if (known == null) {
-            known = new SeatProgress();
-            seats.put(replica, known);
+            known = seats.computeIfAbsent(replica, unused -> new SeatProgress());
             if (replica != seat) {
                 listeners.forEach(listener -> listener.peerKnown(replica));
             }

@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -29,10 +30,12 @@ final class ReplySender {
     private final Map<String, Set<ReplySink>> subscribers = new ConcurrentHashMap<>();
 
     private volatile Configuration configuration;
+    private volatile Digest history;
 
     ReplySender(Member member, Links links) {
         this.configuration = Configuration.first(member.genesis().replicas());
         this.genesis = member.genesis();
+        this.history = genesis.groupId();
         this.replica = member.seat();
         this.identity = member.identity();
         this.links = links;
@@ -40,6 +43,16 @@ final class ReplySender {
 
     Identity identity() {
         return identity;
+    }
+
+    /** The history that this replica's signatures cover. */
+    Digest history() {
+        return history;
+    }
+
+    /** To be called before the replica starts. */
+    void enter(Digest known) {
+        history = known;
     }
 
     boolean isReplica(ClientId client) {
@@ -52,7 +65,7 @@ final class ReplySender {
 
     /** Signs the batch once, and only if somebody listens. */
     void send(Execution execution) {
-        ByteString attestation = SignedReplies.attestation(genesis, replica, execution);
+        ByteString attestation = SignedReplies.attestation(genesis, history, replica, execution);
         ByteString signature = ByteString.EMPTY;
         for (int leaf = 0; leaf < execution.leaves().size(); leaf++) {
             for (ReplySink sink : sinks(execution.leaves().get(leaf))) {

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
@@ -57,6 +58,18 @@ final class SmartEngine implements OrderingEngine {
                         TimeUnit.MILLISECONDS.toMicros(settings.leaderTimeoutMillis()),
                         usual.statusMicros(),
                         usual.idleStatusMicros());
+    }
+
+    /** The same rules as a {@code group.yaml} or a backup holds them. */
+    static GroupConfig.Rules groupRules(HostRules host, int batchEnvelopesMax, int envelopeBytesMax) {
+        return new GroupConfig.Rules(
+                host.window(),
+                host.checkpointInterval(),
+                host.clientsMax(),
+                Math.toIntExact(host.rememberedBytesMax()),
+                host.pageBytes(),
+                batchEnvelopesMax,
+                envelopeBytesMax);
     }
 
     /** A group in a folder keeps the rules of its first start. */

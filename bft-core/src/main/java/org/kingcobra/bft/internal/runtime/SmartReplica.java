@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
@@ -23,6 +25,8 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 
@@ -33,14 +37,14 @@ import org.kingcobra.bft.model.Genesis;
 final class SmartReplica extends ReplicaShell {
     /** What each start of the replica needs. */
     record Setup(
-            ConfigurationChain chain,
+            GroupRecord group,
             List<Mount> mounts,
             HostRules rules,
             OrderSettings settings,
             long inboxBytes,
             ReplicaDisk disk) {
         Setup with(List<Mount> other) {
-            return new Setup(chain, other, rules, settings, inboxBytes, disk);
+            return new Setup(group, other, rules, settings, inboxBytes, disk);
         }
 
         /** A batch is as large as the largest envelope: see {@link SmartEngine#settings}. */
@@ -55,39 +59,37 @@ final class SmartReplica extends ReplicaShell {
                     .map(group -> new GroupOptions.Folder(
                             GroupFolder.replica(group.path(), member.seat()), group.durability()));
             return new Setup(
-                    ConfigurationChain.of(member.genesis()),
+                    new GroupRecord(
+                            member.genesis(),
+                            SmartEngine.groupRules(
+                                    rules,
+                                    options.settings().batchEnvelopesMax(),
+                                    options.settings().envelopeBytesMax())),
                     mounts,
                     rules,
                     SmartEngine.settings(options.settings(), rules),
                     HeapShares.ofThisMachine(n).verified(),
-                    new ReplicaDisk(
-                            own,
-                            member.genesis(),
-                            member.seat(),
-                            options.settings().formatVersion()));
+                    new ReplicaDisk(own, options.settings().formatVersion()));
         }
 
         static Setup networked(GroupConfig config, int seat, ReplicaOptions options, Path data, List<Mount> mounts) {
             GroupConfig.Rules fixed = config.rules();
-            HostRules rules = new HostRules(
-                    fixed.window(),
-                    fixed.checkpointInterval(),
-                    fixed.clientsMax(),
-                    fixed.rememberedBytesMax(),
-                    fixed.pageBytes());
+            HostRules rules = GroupRecord.hostRules(fixed);
             EngineSettings settings = new EngineSettings(
                     options.settings().leaderTimeoutMillis(), fixed.batchEnvelopesMax(), fixed.envelopeBytesMax());
             Optional<GroupOptions.Folder> own = Optional.of(new GroupOptions.Folder(data, options.durability()));
             return new Setup(
-                    config.chain(),
+                    GroupRecord.of(config),
                     mounts,
                     rules,
                     SmartEngine.settings(settings, rules),
                     HeapShares.ofThisMachine(1).verified(),
-                    new ReplicaDisk(
-                            own, config.genesis(), seat, options.settings().formatVersion()));
+                    new ReplicaDisk(own, options.settings().formatVersion()));
         }
     }
+
+    /** Stands for the authority where a replica id is expected. */
+    static final int AUTHORITY = -1;
 
     final Links links;
     final ReplicaMonitor monitor = new ReplicaMonitor(seat, ReplicaLoop::nowMicros);
@@ -135,6 +137,37 @@ final class SmartReplica extends ReplicaShell {
         setup = mounts.map(setup::with).orElse(setup);
         start();
         awaitReplay();
+    }
+
+    /** The next start sets its files aside, for a reason that can follow "because". */
+    void distrustFiles(String reason) {
+        setup.disk().distrust(reason);
+    }
+
+    /** What describes the group in this replica's folder and in a backup. */
+    GroupRecord record(ConfigurationChain chain) {
+        return setup.group().with(chain, GroupRecord.ServiceRecord.of(setup.mounts()));
+    }
+
+    /**
+     * Answers one request of a backup, on the replica's thread. The response is empty if that does not run.
+     *
+     * @param asker the id of the replica whose key asks, or {@link #AUTHORITY}
+     */
+    CompletableFuture<BackupResponse> answerBackup(int asker, BackupRequest request) {
+        CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
+        boolean isAsked = afterInputs(node -> {
+            BackupResponse.Builder response = node.answerBackup(asker, request, ReplicaLoop.nowMicros());
+            if (request.hasConfiguration()) {
+                GroupRecord.ServiceRecord.of(setup.mounts()).forEach(service -> response.addServices(service.encode()));
+            }
+            answer.complete(response.build());
+        });
+        return isAsked
+                ? answer
+                : CompletableFuture.completedFuture(BackupResponse.newBuilder()
+                        .setNumber(request.getNumber())
+                        .build());
     }
 
     @Override

@@ -115,6 +115,25 @@ public final class StateTransfer {
         return goOn();
     }
 
+    /**
+     * Answers a backup's question at once, under the quota of the asker. The answer is empty if that is used up, or if the message
+     * is no question.
+     */
+    public Optional<TransferMessage> answer(int asker, TransferMessage question, long atMicros) {
+        nowMicros = atMicros;
+        List<TransferEffect> earlier = effects;
+        effects = new ArrayList<>();
+        if (question instanceof TransferMessage.AskCheckpoint
+                || question instanceof TransferMessage.AskManifest
+                || question instanceof TransferMessage.AskChunk
+                || question instanceof TransferMessage.AskFile) {
+            question.visit(new MessagesOf(asker));
+        }
+        List<TransferEffect> answers = effects;
+        effects = earlier;
+        return answers.stream().findFirst().map(sent -> ((TransferEffect.Send) sent).message());
+    }
+
     /** The time that {@link #nextWakeMicros()} named has come. */
     public List<TransferEffect> tick(long atMicros) {
         nowMicros = atMicros;

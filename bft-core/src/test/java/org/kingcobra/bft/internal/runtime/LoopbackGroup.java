@@ -6,15 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.kingcobra.bft.Address;
@@ -38,8 +40,8 @@ final class LoopbackGroup implements AutoCloseable {
     static final Identity AUTHORITY = Identities.wellKnown("authority");
 
     final GroupConfig config;
-    private final Map<Integer, ReplicaServer> servers = new TreeMap<>();
-    private final List<Runnable> opened = new ArrayList<>();
+    private final Map<Integer, ReplicaServer> servers = new ConcurrentSkipListMap<>();
+    private final List<Runnable> opened = new CopyOnWriteArrayList<>();
 
     /** Starts no replica yet. */
     LoopbackGroup(Path folder, int n) {
@@ -77,8 +79,10 @@ final class LoopbackGroup implements AutoCloseable {
 
     /** Starts these replicas, and waits until they are ready. */
     void start(int... seats) throws InterruptedException {
-        for (ReplicaServer server :
-                IntStream.of(seats).mapToObj(seat -> join(seat, options(seat))).toList()) {
+        for (ReplicaServer server : IntStream.of(seats)
+                .mapToObj(seat -> join(
+                        seat, Files.exists(config.keyFile("replica-" + seat)) ? ReplicaOptions.DEFAULT : options(seat)))
+                .toList()) {
             assertTrue(server.awaitReady(WAIT), "replica " + server.id());
         }
     }
@@ -115,5 +119,24 @@ final class LoopbackGroup implements AutoCloseable {
     @Override
     public void close() {
         opened.forEach(Runnable::run);
+    }
+
+    /** The replicas of a group that was recovered into a folder. It starts none yet. */
+    LoopbackGroup(GroupConfig recovered) {
+        config = recovered;
+    }
+
+    Path folder(int seat) {
+        return GroupFolder.replica(config.keyFolder(), seat);
+    }
+
+    void crash(int... seats) {
+        IntStream.of(seats).forEach(seat -> server(seat).crash());
+    }
+
+    /** The chronicle of a replica that has caught up with a client's last answer. */
+    List<String> lines(int seat, long count) {
+        await(() -> server(seat).look(Chronicle.class, Chronicle::lines).size() >= count);
+        return server(seat).look(Chronicle.class, Chronicle::lines);
     }
 }

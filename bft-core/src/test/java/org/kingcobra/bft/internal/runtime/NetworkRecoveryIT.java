@@ -22,7 +22,6 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -58,11 +57,11 @@ class NetworkRecoveryIT {
             group.wipe(0);
             assertEquals(1, append(client, "leader lost"));
             assertEquals(
-                    GroupStatus.Condition.DOWN,
+                    Optional.empty(),
                     Clients.status(group.config, LoopbackGroup.WAIT)
                             .replicas()
                             .get(0)
-                            .condition());
+                            .health());
             group.start(0);
             assertEquals(true, group.server(0).endpoint.replica.lookAtNode(ReplicaNode::isLaterIncarnation));
             await(() -> events.equals(List.of("three", "leader lost")));
@@ -95,7 +94,7 @@ class NetworkRecoveryIT {
         Function<Digest, Vote> vote =
                 digest -> claimed.sign(accused, signer, SignedKind.WRITE, claimed.slot(0, 1), digest);
         Evidence evidence = new Evidence.Equivocation(vote.apply(Digest.ZERO), vote.apply(claimed.group()));
-        group.server(reporter).endpoint.replica.peers.report(evidence, claimed.chain());
+        group.server(reporter).endpoint.replica.peers.report(evidence, claimed);
     }
 
     @Test

@@ -11,11 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.model.Digest;
@@ -47,7 +47,10 @@ class StoredFilesTest {
 
         assertEquals(GENESIS.groupId(), group.genesis().groupId());
         assertEquals(REPLICA.id(), group.identities().get(0).id());
-        assertEquals(new HostRules(8, 28, 104_857, 1 << 27, 1 << 16), GroupFolder.rules(folder, Optional.empty()));
+        assertEquals(
+                new HostRules(8, 28, 104_857, 1 << 27, 1 << 16),
+                GroupRecord.hostRules(
+                        GroupFolder.recordAround(folder).orElseThrow().rules()));
     }
 
     @Test

@@ -1,0 +1,98 @@
+package org.kingcobra.cli.group;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "backup",
+        description = "Writes a running group's certified state into one file, with everything acknowledged so far.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class BackupCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private GroupFileOptions group;
+
+    @Option(names = "--out", required = true, paramLabel = "FILE", description = "the backup; no file is replaced")
+    private Path file;
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "NAME.p12 is a key of the authority or of a replica (default: authority)")
+    private String key = GroupConfig.AUTHORITY;
+
+    @Option(
+            names = "--rate-mb",
+            paramLabel = "N",
+            description = "MiB that it reads in a second; less costs clients less (default: ${DEFAULT-VALUE})")
+    private int rateMegabytes = (int) (Backups.Pace.DEFAULT.bytesPerSecond() >> 20);
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "how long it goes on trying while the group does not answer (default: ${DEFAULT-VALUE})")
+    private long timeoutSeconds = Backups.Pace.DEFAULT.timeout().toSeconds();
+
+    @Override
+    public Integer call() throws UsageException, InterruptedException {
+        GroupConfig config = group.load();
+        Identity identity = GroupFileOptions.checked(() -> config.identity(key));
+        Backups.Pace pace = GroupFileOptions.checked(
+                () -> new Backups.Pace((long) rateMegabytes << 20, Duration.ofSeconds(timeoutSeconds)));
+        if (Files.exists(file)
+                || !Files.isDirectory(requireNonNull(file.toAbsolutePath().getParent()))) {
+            throw new UsageException(SafeText.line(
+                    file + " exists, or its folder does not: give --out a new name in an existing folder"));
+        }
+        try {
+            Backups.Backup backup = Backups.take(config, identity, file, pace);
+            spec.commandLine()
+                    .getOut()
+                    .print(SafeText.line(String.format(
+                                    Locale.ROOT,
+                                    "%s: %,d bytes, group %s, history %s, up to batch %d",
+                                    file,
+                                    backup.bytes(),
+                                    backup.group().abbreviated(),
+                                    backup.history().abbreviated(),
+                                    backup.sequence()))
+                            + "\n");
+            return ExitCode.OK;
+        } catch (IOException e) {
+            spec.commandLine()
+                    .getErr()
+                    .println(SafeText.line("kingcobra: no backup was written: " + RecoverCommand.describe(e)));
+            return ExitCode.GROUP_FAILED;
+        }
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new BackupCommand();
+        }
+    }
+}

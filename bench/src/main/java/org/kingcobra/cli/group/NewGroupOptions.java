@@ -1,0 +1,76 @@
+package org.kingcobra.cli.group;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.model.GroupSize;
+import picocli.CommandLine.Option;
+
+/** The options that say where a new group's files go and where its replicas run. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class NewGroupOptions {
+    private static final int USUAL_REPLICAS = 4;
+    private static final int USUAL_PORT = 7_400;
+
+    @Option(
+            names = "--dir",
+            required = true,
+            paramLabel = "FOLDER",
+            description = "where the files go; none is replaced")
+    Path folder;
+
+    @Option(names = "--replicas", paramLabel = "N", description = "how many (default: one for each host, or 4)")
+    private Optional<Integer> replicas = Optional.empty();
+
+    @Option(
+            names = "--hosts",
+            split = ",",
+            paramLabel = "HOST[:PORT]",
+            description = "one for each replica (default: localhost, with consecutive ports)")
+    private List<String> hosts = new ArrayList<>();
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "of hosts that name none, or the first on localhost (default: 7400)")
+    private Optional<Integer> port = Optional.empty();
+
+    @Option(
+            names = "--heap-mb",
+            paramLabel = "N",
+            description = "the smallest Java heap of a replica, from which the group's limits follow (default: 2048)")
+    private Optional<Integer> heapMegabytes = Optional.empty();
+
+    /** Whether an option says how many replicas there are, or where. */
+    boolean namesReplicas() {
+        return replicas.isPresent() || !hosts.isEmpty() || port.isPresent();
+    }
+
+    List<Address> addresses() {
+        int first = port.orElse(USUAL_PORT);
+        if (hosts.isEmpty()) {
+            return IntStream.range(0, new GroupSize(replicas.orElse(USUAL_REPLICAS)).n())
+                    .mapToObj(id -> new Address("localhost", first + id))
+                    .toList();
+        }
+        checkArgument(
+                replicas.orElse(hosts.size()) == hosts.size(),
+                "expected %s hosts, got %s",
+                replicas.orElse(0),
+                hosts.size());
+        return hosts.stream()
+                .map(host -> Address.parse(host.contains(":") && !host.endsWith("]") ? host : host + ":" + first))
+                .toList();
+    }
+
+    /** Empty if no heap was named. */
+    Optional<GroupConfig.Rules> rules() {
+        return heapMegabytes.map(megabytes -> GroupConfig.Rules.forHeap((long) megabytes << 20));
+    }
+}

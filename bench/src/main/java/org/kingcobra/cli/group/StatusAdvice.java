@@ -1,0 +1,171 @@
+package org.kingcobra.cli.group;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.GroupStatus.SeatStatus;
+import org.kingcobra.bft.GroupStatus.SelfReport;
+import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.model.Digest;
+
+/** The last lines of {@code status}: what its table shows, and what the operator should do about it. */
+final class StatusAdvice {
+    private final GroupStatus status;
+    private final List<String> findings = new ArrayList<>();
+    private final List<String> hints = new ArrayList<>();
+
+    /** The history is the only one that the group.yaml accepts, if it names one. */
+    StatusAdvice(GroupStatus status, Optional<Digest> history) {
+        this.status = status;
+        lostVotes();
+        compareHistories(history);
+        compareHeads();
+        for (Health health : Health.values()) {
+            List<Integer> ids = ids(seat -> seat.health().equals(Optional.of(health)));
+            if (!ids.isEmpty()) {
+                remedy(health).ifPresent(remedy -> findings.add(name(ids) + ": " + remedy));
+            }
+        }
+        List<Integer> down = ids(seat -> seat.health().isEmpty());
+        if (!down.isEmpty()) {
+            findings.add(name(down) + ": no answer. Read the log there, and start the process again.");
+        }
+        status.replicas()
+                .forEach(seat -> seat.report()
+                        .filter(report -> report.damagedFiles() > 0)
+                        .ifPresent(
+                                report -> hints.add("replica " + seat.id() + ": damaged files found since its start: "
+                                        + report.damagedFiles() + ". Its log names them. Check its disk.")));
+        if (history.isEmpty() && findings.isEmpty()) {
+            status.history()
+                    .ifPresent(agreed -> hints.add("Add the line 'history: " + agreed
+                            + "' to each group.yaml. Replicas on empty folders then never begin a second history."));
+        }
+    }
+
+    /** Whether something is wrong now. */
+    boolean hasFindings() {
+        return !findings.isEmpty();
+    }
+
+    /** The most urgent one comes first. */
+    List<String> lines() {
+        return Stream.concat(findings.stream(), hints.stream()).toList();
+    }
+
+    /** A replica that has lost its votes is seated again by a quorum of the others, so too many of them wait for ever. */
+    private void lostVotes() {
+        List<Integer> lost = ids(seat -> seat.votes() && seat.health().equals(Optional.of(Health.NOT_VOTING)));
+        if (lost.size() > status.size().n() - status.size().quorum()) {
+            String furthest = status.replicas().stream()
+                    .filter(seat -> !lost.contains(seat.id())
+                            && seat.report()
+                                    .filter(report -> report.sequence() > 0)
+                                    .isPresent())
+                    .max(Comparator.comparingLong(
+                            seat -> seat.report().orElseThrow().sequence()))
+                    .map(seat -> "the folder of replica " + seat.id())
+                    .orElse("any replica's folder");
+            findings.add("The group cannot go on: " + name(lost)
+                    + " have lost their votes, and no quorum is left to take them back."
+                    + " If their folders still exist, start them on those. Otherwise stop all replicas, and run"
+                    + " 'kingcobra recover --config group.yaml --dir NEW --from FOLDER' on " + furthest
+                    + ", or on a backup.");
+        }
+    }
+
+    private void compareHistories(Optional<Digest> wanted) {
+        ListMultimap<Digest, Integer> byHistory =
+                MultimapBuilder.treeKeys().arrayListValues().build();
+        status.replicas()
+                .forEach(seat -> seat.report()
+                        .flatMap(SelfReport::history)
+                        .ifPresent(history -> byHistory.put(history, seat.id())));
+        List<Integer> absent = ids(seat -> seat.report().isEmpty()
+                && ids(peer -> peer.votes()
+                                        && peer.report()
+                                                .filter(report ->
+                                                        report.foreignPeers().contains(seat.id()))
+                                                .isPresent())
+                                .size()
+                        > status.size().f());
+        boolean isUnwanted =
+                wanted.isPresent() && byHistory.keySet().stream().anyMatch(history -> !history.equals(wanted.get()));
+        if (byHistory.keySet().size() > 1 || !absent.isEmpty() || isUnwanted) {
+            List<String> parts = new ArrayList<>();
+            byHistory.asMap().forEach((history, ids) -> parts.add(name(ids) + " in " + history.abbreviated()));
+            if (!absent.isEmpty()) {
+                parts.add(name(absent) + " last seen in another");
+            }
+            wanted.ifPresent(history -> parts.add("group.yaml names " + history.abbreviated()));
+            findings.add("The group has more than one history: " + String.join("; ", parts)
+                    + ". Replicas have started on empty folders,"
+                    + " and the larger part need not be the true one. Stop the clients, and find out which folders are the true ones."
+                    + " Start the replicas on those, or run 'kingcobra recover' on one of them.");
+        }
+    }
+
+    private void compareHeads() {
+        for (SeatStatus seat : status.replicas()) {
+            List<Integer> others = seat.report()
+                    .map(own -> ids(other -> other.report()
+                            .filter(report -> contradict(own, report))
+                            .isPresent()))
+                    .orElse(List.of());
+            if (!others.isEmpty()) {
+                findings.add("The chain heads differ at batch "
+                        + seat.report().orElseThrow().sequence() + ": replica " + seat.id() + " has other results than "
+                        + name(others) + ". Compare their releases and their services' code.");
+                return;
+            }
+        }
+    }
+
+    private static boolean contradict(SelfReport one, SelfReport other) {
+        return one.history().equals(other.history())
+                && one.sequence() == other.sequence()
+                && one.sequence() > 0
+                && !one.chainHead().equals(other.chainHead());
+    }
+
+    /** Empty if nothing is to be done, or another line says it. */
+    private Optional<String> remedy(Health health) {
+        return Optional.ofNullable(
+                switch (health) {
+                    case READY, OTHER_HISTORY -> null;
+                    case STOPPED -> "stopping. Read the log there, and start the process again.";
+                    case STARTING -> "starting. Wait, and start the others: a replica with an empty folder needs them.";
+                    case STUCK -> "no turn of the loop for a minute. Take a thread dump, and restart the process.";
+                    case BUSY -> "no turn of the loop for five seconds. Look for a slow service or a full heap.";
+                    case DISK_FULL -> "the disk is full. Make room; voting goes on by itself.";
+                    case DIVERGED ->
+                        "the state differs from a quorum's, and is being replaced. Look for a service that is not deterministic.";
+                    case SPLIT ->
+                        "the results differ from those of more than f peers. Run the same release everywhere, and look for a service that is not deterministic.";
+                    case CLOCK_AHEAD ->
+                        "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
+                    case NO_QUORUM -> "no quorum was heard for five seconds. Start the others, or mend the network.";
+                    case LAGGING -> "behind the others. Wait; if it stays so, check CPU, disk and links.";
+                    case NOT_VOTING ->
+                        status.faultsStillTolerated() < 0
+                                ? null
+                                : "new, or without earlier votes. Wait until the group has given the vote back.";
+                });
+    }
+
+    private List<Integer> ids(Predicate<SeatStatus> which) {
+        return status.replicas().stream().filter(which).map(SeatStatus::id).toList();
+    }
+
+    private static String name(Collection<Integer> ids) {
+        return (ids.size() == 1 ? "replica " : "replicas ") + Joiner.on(", ").join(ids);
+    }
+}

@@ -1,0 +1,26 @@
+package org.kingcobra.cli;
+
+import com.google.common.io.Closer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Addresses on loopback at which nothing listens. */
+public final class FreeHosts {
+    private FreeHosts() {}
+
+    /** As the option {@code --hosts} takes them. */
+    public static String four() throws IOException {
+        List<String> hosts = new ArrayList<>();
+        try (Closer held = Closer.create()) {
+            while (hosts.size() < 4) {
+                hosts.add("localhost:"
+                        + held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                                .getLocalPort());
+            }
+        }
+        return String.join(",", hosts);
+    }
+}

@@ -1,0 +1,171 @@
+package org.kingcobra.cli.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Lists;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.internal.backup.StoredGroup;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.cli.KingCobra;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Trail;
+import org.kingcobra.mac.TrailProof;
+
+/** An operator's worst day, with the command line and a process for each replica. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class RecoveryIT {
+    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
+
+    private final Path folder;
+    private final List<Process> processes = new ArrayList<>();
+
+    RecoveryIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void killAll() {
+        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+    }
+
+    private String file(String name) {
+        return folder.resolve(name).toString();
+    }
+
+    private static String run(int status, String... arguments) {
+        CommandRun run = CommandRun.of(arguments);
+        assertEquals(status, run.status(), run::toString);
+        return run.out() + run.err();
+    }
+
+    private GroupConfig start(String name, int replicas) throws IOException {
+        for (int id = 0; id < replicas; id++) {
+            processes.add(new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-XX:+UseSerialGC",
+                            "-Xmx512m",
+                            "-Djava.io.tmpdir=" + folder,
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            KingCobra.class.getName(),
+                            "replica",
+                            "--config",
+                            file(name + "/group.yaml"),
+                            "--id",
+                            Integer.toString(id))
+                    .redirectErrorStream(true)
+                    .redirectOutput(folder.resolve(name + "-" + id + ".log").toFile())
+                    .start());
+        }
+        return GroupConfig.load(folder.resolve(name).resolve(GroupConfig.FILE_NAME));
+    }
+
+    @Test
+    void theLedgerOutlivesAllFourFoldersByABackupAndThreeByTheFourth() throws Exception {
+        run(0, "init", "--dir", file("old"), "--heap-mb", "512", "--hosts", FreeHosts.four());
+        GroupConfig old = start("old", 4);
+        ClientId alice = old.identity("alice").id();
+        AtomicLong acknowledged = new AtomicLong();
+        long beforeBackup;
+        try (Client mint = Clients.connect(old, old.identity("mint"), PATIENT)) {
+            MacClient ledger = new MacClient(mint);
+            ledger.mint(1, 1, old.identity("bob").id()).join().orThrow();
+            run(0, "client", "--config", file("old/group.yaml"), "--as", "bob", "send", "1", "gateway");
+            for (int i = 0; i < 3; i++) { // These hops push the first coin's trail into an archive file.
+                ledger.mint(1, 100_000, old.identity("authority").id()).join().orThrow();
+            }
+            AtomicBoolean isLoaded = new AtomicBoolean(true);
+            CompletableFuture<?> load = CompletableFuture.runAsync(() -> {
+                while (isLoaded.get()) {
+                    ledger.mint(1, 1, alice).join().orThrow();
+                    acknowledged.incrementAndGet();
+                }
+            });
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> acknowledged.get() > old.rules().checkpointInterval());
+            beforeBackup = acknowledged.get();
+            assertTrue(run(0, "backup", "--config", file("old/group.yaml"), "--out", file("backup"))
+                    .contains("up to batch"));
+            isLoaded.set(false);
+            load.join();
+        }
+        // An answer needs two replicas only, so the survivor gets time to write down the last decision.
+        long last = Clients.status(old, Duration.ofMinutes(1)).replicas().stream()
+                .flatMap(replica -> replica.report().stream())
+                .mapToLong(GroupStatus.SelfReport::sequence)
+                .max()
+                .orElseThrow();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .until(() -> new StoredGroup(folder.resolve("old/replica-2")).sequence() >= last);
+        killAll();
+        assertTrue(Files.exists(folder.resolve("old/replica-2/archive")));
+        Files.move(folder.resolve("old/replica-2"), folder.resolve("survivor"));
+        for (int id : new int[] {0, 1, 3}) {
+            MoreFiles.deleteRecursively(folder.resolve("old/replica-" + id), RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+
+        assertTrue(run(0, "export", "--input", file("backup"), "--output", file("export"), "--format", "csv")
+                .contains("hops.csv"));
+        assertTrue(run(0, "flow", "--json", "--input", file("survivor"))
+                .contains("\"volume\":" + (300_002 + acknowledged.get()) + ","));
+        assertTrue(run(2, "recover", "--from", file("backup"), "--dir", file("new"))
+                .contains("--config"));
+        assertRecovers("backup", beforeBackup);
+        assertRecovers("survivor", acknowledged.get());
+    }
+
+    private void assertRecovers(String source, long aliceAtLeast) throws IOException {
+        String name = "from-" + source;
+        String said =
+                run(0, "recover", "--from", file(source), "--dir", file(name), "--config", file("old/group.yaml"));
+        assertTrue(
+                said.contains("recovered batch") && said.contains("is lost") && said.contains("must stay stopped"),
+                said);
+        GroupConfig config = start(name, 3);
+        try (Client alice = Clients.connect(config, config.identity("alice"), PATIENT)) {
+            MacClient ledger = new MacClient(alice);
+            assertTrue(ledger.balance(alice.id()).join() >= aliceAtLeast);
+            TrailProof proof = ledger.trailProof(new CoinId(1), 0).join().orThrow();
+            assertEquals("", proof.reasonAgainst(new CoinId(1), proof.opening().root()));
+            assertEquals(
+                    List.of(
+                            config.identity("gateway").id(),
+                            config.identity("bob").id()),
+                    Lists.transform(proof.trail().steps(), Trail.Step::holder));
+        }
+        assertTrue(run(0, "client", "--config", file(name + "/group.yaml"), "--as", "alice", "send", "2", "bob")
+                .contains("sent=2"));
+        killAll();
+    }
+}

@@ -1,0 +1,164 @@
+package org.kingcobra.bft;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * Takes backups of running groups, and founds new groups on backups and on the folders of lost ones
+ * (docs/how-to/recover.md).
+ */
+public final class Backups {
+    private Backups() {}
+
+    /**
+     * A file that was written.
+     *
+     * @param sequence its last batch. Every operation that was acknowledged before the call is in a batch up to this one
+     * @param bytes its size
+     */
+    public record Backup(Digest group, Digest history, long sequence, long bytes) {}
+
+    /**
+     * How a backup is taken. Start from {@link #DEFAULT}.
+     *
+     * @param bytesPerSecond how fast it reads from the replicas, at least 1 MiB. A lower rate costs clients less
+     * @param timeout how long it goes on trying while the group does not give its state
+     */
+    public record Pace(long bytesPerSecond, Duration timeout) {
+        public static final Pace DEFAULT = new Pace(16L << 20, Duration.ofSeconds(30));
+
+        public Pace {
+            checkArgument(
+                    bytesPerSecond >= 1 << 20,
+                    "expected a rate of at least 1 MiB a second, got %s bytes",
+                    bytesPerSecond);
+            checkArgument(!timeout.isNegative(), "expected a timeout of at least 0, got %s", timeout);
+        }
+    }
+
+    /**
+     * A new group that holds an old one's state. The old group must stay stopped: the two would spend the same coins.
+     *
+     * @param genesis of the new group. No command and no vote of the old group counts in it
+     * @param source the backup or folder that the state is from
+     * @param sequence the last recovered batch of the old group. What it executed later is lost
+     * @param agreedTime the old group's time at that batch
+     * @param warnings what else the operator should know, in whole sentences
+     */
+    public record Recovery(
+            Genesis genesis, Digest oldGroup, Path source, long sequence, Instant agreedTime, List<String> warnings) {
+        public Recovery {
+            warnings = List.copyOf(warnings);
+        }
+    }
+
+    /**
+     * Where and how a recovered group on several machines is to run, as for {@link GroupConfig#create}.
+     *
+     * @param folder gets {@code group.yaml}, and a key file and a folder {@code replica-N} for each replica
+     * @param rules empty keeps those of the old group
+     */
+    public record NewGroup(Path folder, List<Address> replicas, Optional<GroupConfig.Rules> rules) {
+        public NewGroup {
+            replicas = List.copyOf(replicas);
+        }
+
+        /** With the rules of the old group. */
+        public NewGroup(Path folder, List<Address> replicas) {
+            this(folder, replicas, Optional.empty());
+        }
+    }
+
+    /**
+     * What the operator knows of a lost group, and holds of it.
+     *
+     * @param config its {@code group.yaml}, against which all signatures are verified. It is empty only for an embedded group
+     * @param authority as many keys of its newest authority as its threshold asks for; none if it had no authority
+     */
+    public record OldGroup(Optional<GroupConfig> config, List<Identity> authority) {
+        /** An embedded group without an authority. */
+        public static final OldGroup EMBEDDED = new OldGroup(Optional.empty(), List.of());
+
+        public OldGroup {
+            authority = List.copyOf(authority);
+        }
+
+        /** A group on several machines. */
+        public static OldGroup of(GroupConfig config, Identity... authority) {
+            return new OldGroup(Optional.of(config), List.of(authority));
+        }
+    }
+
+    /** As {@link #take(GroupConfig, Identity, Path, Pace)}, at the default pace. */
+    public static Backup take(GroupConfig config, Identity key, Path file) throws IOException, InterruptedException {
+        return take(config, key, file, Pace.DEFAULT);
+    }
+
+    /**
+     * Writes the state of a running group on several machines into one file. A quorum has signed all of it, and it holds
+     * everything that was acknowledged before this call. The file holds no key, but all the services' data, unencrypted.
+     *
+     * @param key one of the authority's keys, or the key of a replica
+     * @throws IOException if the file exists or cannot be written, the replicas refuse the key, or no quorum answers in time.
+     *     No file is left then
+     */
+    public static Backup take(GroupConfig config, Identity key, Path file, Pace pace)
+            throws IOException, InterruptedException {
+        return Replicas.load(Provider.class).take(config, key, file, pace);
+    }
+
+    /**
+     * As {@link #take(GroupConfig, Identity, Path, Pace)}, for an embedded group in memory or in a folder.
+     *
+     * @throws IllegalArgumentException if the group runs on another engine than {@code smart}
+     */
+    public static Backup take(ReplicaGroup group, Path file) throws IOException, InterruptedException {
+        return Replicas.load(Provider.class).take(group, file, Pace.DEFAULT);
+    }
+
+    /**
+     * Founds an embedded group on the state of one that had no authority. {@link Replicas#embedded} with the same arguments
+     * then starts it.
+     *
+     * @param from a backup, one replica's folder, or a group's folder. It is only read, and only what a quorum has signed counts
+     * @param options with a {@link GroupOptions#in folder} that is new or empty
+     * @param mounts all services of the old group. They execute the batches after its last checkpoint again
+     * @throws IOException if the source is damaged, the mounts do not fit it, or the folder cannot be written
+     */
+    public static Recovery recover(Path from, int n, GroupOptions options, Mount... mounts) throws IOException {
+        return Replicas.load(Provider.class).recover(from, n, options, List.of(mounts));
+    }
+
+    /**
+     * Founds a group on several machines on an old one's state. It keeps the authority, the client policy, and the names and
+     * settings of the old {@code group.yaml}. Clients keep their keys, and move by getting the new file.
+     *
+     * @param from a backup, one replica's folder, or a folder that holds several. It is only read
+     * @param mounts all services of the old group. They execute the batches after its last checkpoint again
+     * @throws IOException if the source is damaged or of another group, keys of the authority are missing, the mounts do not
+     *     fit, or the new folder is not empty or cannot be written
+     */
+    public static Recovery recover(Path from, OldGroup old, NewGroup successor, Mount... mounts) throws IOException {
+        return Replicas.load(Provider.class).recover(from, old, successor, List.of(mounts));
+    }
+
+    /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */
+    public interface Provider {
+        Backup take(GroupConfig config, Identity key, Path file, Pace pace) throws IOException, InterruptedException;
+
+        Backup take(ReplicaGroup group, Path file, Pace pace) throws IOException, InterruptedException;
+
+        Recovery recover(Path from, int n, GroupOptions options, List<Mount> mounts) throws IOException;
+
+        Recovery recover(Path from, OldGroup old, NewGroup successor, List<Mount> mounts) throws IOException;
+    }
+}

@@ -1,0 +1,426 @@
+package org.kingcobra.bft.internal.backup;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Range;
+import com.google.common.util.concurrent.RateLimiter;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.ServiceRecordProto;
+import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.ArchiveListing;
+import org.kingcobra.bft.state.Journal;
+
+/**
+ * Copies a running group's state into a file: the newest stable checkpoint, its archive files, and the decisions after it.
+ * It verifies each piece against a quorum's certificate as it arrives, so any replica may give any piece. It holds one
+ * response in memory at a time.
+ */
+public final class BackupTaker {
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long the last replicas may take after a quorum has answered. */
+    private static final Duration GRACE = Duration.ofMillis(250);
+
+    /** The pause before all replicas are asked again. A replica's quota is renewed by then. */
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private static final int ROUNDS = 3;
+    private static final int CHUNKS_PER_REQUEST = 16;
+
+    /** How the replicas are reached. */
+    @FunctionalInterface
+    public interface Donors {
+        /** The future fails, or never completes, if the replica is out of reach. */
+        CompletableFuture<BackupResponse> ask(int replica, BackupRequest.Builder request);
+    }
+
+    /** One attempt has failed for a reason that may pass. */
+    private static final class Unavailable extends Exception {
+        Unavailable(String reason) {
+            super(reason);
+        }
+    }
+
+    private final Donors donors;
+    private final RateLimiter bytes;
+
+    /** How long each donor has kept this backup waiting. The one with the least is asked next, so a slow one costs its share. */
+    private final Map<Integer, Long> waitedNanos = new TreeMap<>();
+
+    private GroupRecord group;
+    private Optional<Digest> history;
+
+    /** No operation that was acknowledged before the call is in a later batch (rule 15). */
+    private long target = Long.MAX_VALUE;
+
+    /** The history is the only one to accept, if the caller knows it. */
+    public BackupTaker(GroupRecord group, Optional<Digest> history, Donors donors, long bytesPerSecond) {
+        this.group = group;
+        this.history = history;
+        this.donors = donors;
+        this.bytes = RateLimiter.create((double) bytesPerSecond);
+    }
+
+    /**
+     * Writes the file, or leaves none.
+     *
+     * @param timeout for how long it begins anew after the first attempt has failed
+     */
+    public Backups.Backup take(Path file, Duration timeout) throws IOException, InterruptedException {
+        if (Files.exists(file)) {
+            throw new IOException(file + " exists, and no backup replaces a file: choose another name");
+        }
+        Stopwatch failing = Stopwatch.createUnstarted();
+        while (true) {
+            try {
+                return attempt(file);
+            } catch (Unavailable e) {
+                if (!failing.isRunning()) {
+                    failing.start();
+                }
+                if (failing.elapsed().compareTo(timeout) >= 0) {
+                    throw new IOException(e.getMessage(), e);
+                }
+                Thread.sleep(GRACE.toMillis());
+            }
+        }
+    }
+
+    private Backups.Backup attempt(Path file) throws IOException, InterruptedException, Unavailable {
+        Optional<Certificate> checkpoint = newestCheckpoint(poll());
+        Digest certified = history.orElseThrow();
+        try (BackupFile.Writer out = new BackupFile.Writer(file, group, certified)) {
+            long sequence = copyDecisions(checkpoint.map(Certificate::sequence).orElse(0L), out);
+            if (checkpoint.isPresent()) {
+                copyArchive(copyState(checkpoint.get(), out), out);
+            }
+            return new Backups.Backup(group.genesis().groupId(), certified, sequence, out.finish());
+        }
+    }
+
+    /** Asks all voters how far they are, and returns the responses of a quorum or more. */
+    private List<BackupResponse> poll() throws IOException, InterruptedException, Unavailable {
+        Configuration asked = group.chain().newest();
+        Map<Integer, BackupResponse> responses = askAll(asked);
+        List<String> refusals = responses.values().stream()
+                .map(BackupResponse::getRefusal)
+                .filter(refusal -> !refusal.isEmpty())
+                .toList();
+        if (refusals.size() > asked.size().f()) {
+            throw new IOException("the replicas refuse the backup: "
+                    + CharMatcher.inRange(' ', '~').retainFrom(refusals.get(0)));
+        }
+        ConfigurationChain chain = group.chain();
+        for (BackupResponse response : responses.values()) {
+            chain = chain.extendedBy(response.getLinks(), Ed25519.fastest());
+        }
+        long configuration = chain.newest().number();
+        responses
+                .values()
+                .removeIf(response -> !response.hasMark()
+                        || Membership.configurationOf(response.getMark().getMembership()) != configuration);
+        history = history.or(() -> agreed(
+                        responses.values(),
+                        BackupResponse::getHistory,
+                        asked.size().quorum())
+                .map(Digest::new));
+        responses.values().removeIf(response -> !history.map(Digest::bytes).equals(Optional.of(response.getHistory())));
+        List<ServiceRecordProto> services = agreed(
+                        responses.values(),
+                        BackupResponse::getServicesList,
+                        asked.size().oneCorrect())
+                .orElse(List.of());
+        group = group.with(chain, Lists.transform(services, GroupRecord.ServiceRecord::decode));
+        if (configuration != asked.number() || responses.size() < asked.size().quorum()) {
+            throw new Unavailable("a backup needs " + asked.size().quorum()
+                    + " replicas that vote in one history, but only these answer as such: " + responses.keySet()
+                    + ". Run 'kingcobra status'. Without a quorum, 'kingcobra recover' still reads a replica's folder");
+        }
+        waitedNanos.clear();
+        responses.keySet().forEach(replica -> waitedNanos.put(replica, 0L));
+        long bound = responses.values().stream()
+                .mapToLong(response -> response.getMark().getAccepted())
+                .sorted()
+                .toArray()[asked.size().quorum() - 1];
+        target = Math.min(target, bound);
+        return List.copyOf(responses.values());
+    }
+
+    private Map<Integer, BackupResponse> askAll(Configuration configuration) throws InterruptedException {
+        Map<Integer, BackupResponse> responses = new ConcurrentHashMap<>();
+        CountDownLatch quorum = new CountDownLatch(configuration.size().quorum());
+        CountDownLatch all = new CountDownLatch(configuration.size().n());
+        for (int voter : configuration.voters()) {
+            var unused = donors.ask(
+                            voter,
+                            questions(Stream.of(new TransferMessage.AskCheckpoint()))
+                                    .setConfiguration(configuration.number()))
+                    .whenComplete((response, failure) -> {
+                        if (response != null) {
+                            responses.put(voter, response);
+                        }
+                        quorum.countDown();
+                        all.countDown();
+                    });
+        }
+        var unusedQuorum = quorum.await(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        // After a failed attempt all replicas are heard, because a faulty one may have set a target that is never
+        // reached.
+        var unusedAll =
+                all.await((target == Long.MAX_VALUE ? GRACE : ANSWER_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
+        return new TreeMap<>(responses);
+    }
+
+    /** The value that at least so many responses share. */
+    private static <T> Optional<T> agreed(
+            Collection<BackupResponse> responses, Function<BackupResponse, T> field, int count) {
+        List<T> values = responses.stream().map(field).toList();
+        return values.stream()
+                .filter(value -> Collections.frequency(values, value) >= count)
+                .findFirst();
+    }
+
+    /** Empty if the group has no stable checkpoint yet. A new configuration soon has one of its own, which is then awaited. */
+    private Optional<Certificate> newestCheckpoint(List<BackupResponse> responses) throws Unavailable {
+        Optional<Certificate> newest = responses.stream()
+                .flatMap(response -> answers(response, TransferMessage.NewestCheckpoint.class))
+                .flatMap(answer -> answer.certificate().stream())
+                .filter(certificate -> isCertified(certificate, SignedKind.CHECKPOINT))
+                .max(Comparator.comparingLong(Certificate::sequence));
+        if (newest.isEmpty() && group.chain().newest().number() > 0) {
+            throw new Unavailable(
+                    "the group has no checkpoint of its newest configuration yet: try again when 'kingcobra status' shows it ready");
+        }
+        return newest;
+    }
+
+    /** Only the newest configuration counts, because retired keys may have leaked. */
+    private boolean isCertified(Certificate certificate, SignedKind kind) {
+        long membership = certificate.slot().membership();
+        return Membership.configurationOf(membership) == group.chain().newest().number()
+                && certificate.isValid(
+                        Membership.first(group.chain(), Ed25519.fastest())
+                                .inHistory(history.orElseThrow())
+                                .numbered(membership),
+                        kind);
+    }
+
+    /** Returns the last batch in the backup. */
+    private long copyDecisions(long checkpoint, BackupFile.Writer out)
+            throws IOException, InterruptedException, Unavailable {
+        long last = checkpoint;
+        while (last < target) {
+            long after = last;
+            for (Message.Decided decided : fetch(
+                    "batch " + (after + 1),
+                    1,
+                    BackupRequest.newBuilder().setDecisionsAfter(after),
+                    response -> decisions(response, after))) {
+                out.decision(decided);
+                last++;
+            }
+        }
+        return last;
+    }
+
+    private List<Message.Decided> decisions(BackupResponse response, long after) {
+        List<Message.Decided> valid = new ArrayList<>();
+        for (ByteString encoded : response.getDecisionsList()) {
+            long next = after + valid.size() + 1;
+            Optional<Message.Decided> decided = BackupFile.decided(encoded)
+                    .filter(found -> next <= target
+                            && found.certificate().sequence() == next
+                            && found.certificate().digest().equals(found.batch().digest())
+                            && isCertified(found.certificate(), SignedKind.ACCEPT));
+            if (decided.isEmpty()) {
+                break;
+            }
+            valid.add(decided.get());
+        }
+        return valid;
+    }
+
+    /** Returns the top files of the state's archive. */
+    private List<Archive.FileId> copyState(Certificate checkpoint, BackupFile.Writer out)
+            throws IOException, InterruptedException, Unavailable {
+        long sequence = checkpoint.sequence();
+        Manifest manifest = fetch(
+                        "the state of batch " + sequence,
+                        ROUNDS,
+                        questions(Stream.of(new TransferMessage.AskManifest(sequence))),
+                        response -> answers(response, TransferMessage.FoundManifest.class)
+                                .map(TransferMessage.FoundManifest::manifest)
+                                .filter(found -> found.digest().equals(checkpoint.digest()))
+                                .toList())
+                .get(0);
+        StateSummary summary = StateSummary.parseFrom(manifest.summary());
+        if (summary.getSpacesCount() == 0) {
+            throw new IOException("a service has failed to give its state at batch " + sequence
+                    + ": read a replica's log, and mend the service");
+        }
+        Range<Integer> listing = ArchiveListing.pagesIn(summary);
+        List<Digest> digests = pageDigests(sequence, manifest);
+        List<Archive.FileId> files = new ArrayList<>();
+        out.checkpoint(checkpoint, manifest.summary());
+        int index = 0;
+        while (index < digests.size()) {
+            for (ByteString page : chunks(sequence, index, digests.subList(index, digests.size()))) {
+                out.page(page);
+                files.addAll(listing.contains(index++) ? ArchiveListing.files(page) : List.of());
+            }
+        }
+        return files;
+    }
+
+    /** A large state has index chunks after its pages, and its manifest holds only their digests. */
+    private List<Digest> pageDigests(long sequence, Manifest manifest) throws InterruptedException, Unavailable {
+        List<Digest> top = manifest.digests();
+        if (top.size() == manifest.pages()) {
+            return top;
+        }
+        List<Digest> digests = new ArrayList<>();
+        int index = 0;
+        while (index < top.size()) {
+            for (ByteString chunk : chunks(sequence, manifest.pages() + index, top.subList(index, top.size()))) {
+                index++;
+                for (int at = 0; at < chunk.size(); at += Digest.BYTES) {
+                    digests.add(new Digest(ByteString.copyFrom(
+                            chunk.substring(at, at + Digest.BYTES).toByteArray())));
+                }
+            }
+        }
+        return digests;
+    }
+
+    /** At least one chunk from {@code first} on, each with the expected digest. */
+    private List<ByteString> chunks(long sequence, int first, List<Digest> expected)
+            throws InterruptedException, Unavailable {
+        int count = Math.min(CHUNKS_PER_REQUEST, expected.size());
+        return fetch(
+                "chunk " + first + " of the state of batch " + sequence,
+                ROUNDS,
+                questions(IntStream.range(first, first + count)
+                        .mapToObj(index -> new TransferMessage.AskChunk(sequence, index))),
+                response -> {
+                    List<ByteString> given = answers(response, TransferMessage.FoundChunk.class)
+                            .map(TransferMessage.FoundChunk::bytes)
+                            .limit(count)
+                            .toList();
+                    int valid = 0;
+                    while (valid < given.size() && Digest.of(given.get(valid)).equals(expected.get(valid))) {
+                        valid++;
+                    }
+                    return given.subList(0, valid);
+                });
+    }
+
+    private void copyArchive(List<Archive.FileId> top, BackupFile.Writer out)
+            throws IOException, InterruptedException, Unavailable {
+        Archive archive = new Journal(group.rules().pageBytes()).archive();
+        ArrayDeque<Archive.FileId> missing = new ArrayDeque<>(top);
+        while (!missing.isEmpty()) {
+            Archive.FileId id = missing.removeLast();
+            Map.Entry<ByteString, List<Archive.FileId>> file = fetch(
+                            "archive file " + id.root(),
+                            ROUNDS,
+                            questions(Stream.of(new TransferMessage.AskFile(id.root()))),
+                            response -> answers(response, TransferMessage.FoundFile.class)
+                                    .limit(1)
+                                    .flatMap(found -> archive
+                                            .children(id, found.bytes())
+                                            .map(children -> Map.entry(found.bytes(), children))
+                                            .stream())
+                                    .toList())
+                    .get(0);
+            out.archived(id.root(), file.getKey());
+            missing.addAll(file.getValue());
+        }
+    }
+
+    /**
+     * Asks one donor after the other until a response holds something valid.
+     *
+     * @param valid the pieces of a response that verify
+     */
+    private <T> List<T> fetch(
+            String piece, int rounds, BackupRequest.Builder request, Function<BackupResponse, List<T>> valid)
+            throws InterruptedException, Unavailable {
+        for (int round = 0; round < rounds; round++) {
+            Thread.sleep(round == 0 ? 0 : PAUSE.toMillis());
+            for (int donor : waitedNanos.entrySet().stream()
+                    .sorted(Map.Entry.comparingByValue())
+                    .map(Map.Entry::getKey)
+                    .toList()) {
+                long startNanos = System.nanoTime();
+                BackupResponse response = await(donors.ask(donor, request));
+                waitedNanos.merge(donor, System.nanoTime() - startNanos, Long::sum);
+                List<T> pieces = valid.apply(response);
+                if (!pieces.isEmpty()) {
+                    var unused = bytes.acquire(response.getSerializedSize());
+                    return pieces;
+                }
+                waitedNanos.merge(donor, PAUSE.toNanos(), Long::sum);
+            }
+        }
+        throw new Unavailable("no replica gives " + piece + ": run 'kingcobra status', and try again");
+    }
+
+    /** A donor that fails or is late has given an empty response. */
+    private static BackupResponse await(CompletableFuture<BackupResponse> response) throws InterruptedException {
+        try {
+            return response.get(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return BackupResponse.getDefaultInstance();
+        }
+    }
+
+    private static BackupRequest.Builder questions(Stream<TransferMessage> questions) {
+        return BackupRequest.newBuilder()
+                .addAllQuestions(questions.map(TransferCodec::encode).toList());
+    }
+
+    private static <M extends TransferMessage> Stream<M> answers(BackupResponse response, Class<M> type) {
+        return response.getAnswersList().stream()
+                .flatMap(answer -> TransferCodec.decode(answer).stream())
+                .filter(type::isInstance)
+                .map(type::cast);
+    }
+}

@@ -1,0 +1,170 @@
+package org.kingcobra.bft.internal.backup;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.wire.GroupRecordProto;
+import org.kingcobra.bft.internal.wire.RulesProto;
+import org.kingcobra.bft.internal.wire.ServiceRecordProto;
+import org.kingcobra.bft.internal.wire.SettingProto;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+
+/**
+ * All that a reader needs to verify and replay a group's files. Each replica's folder holds it, and so does each backup.
+ *
+ * @param services as a replica has mounted them, by ascending tag; empty if they are not known
+ * @param settings from which tools make the services, as in {@link GroupConfig#services()}
+ */
+public record GroupRecord(
+        Genesis genesis,
+        ConfigurationChain chain,
+        GroupConfig.Rules rules,
+        List<ServiceRecord> services,
+        SortedMap<String, String> settings) {
+    /** The name of its file in a replica's folder. */
+    public static final String FILE = "group";
+
+    /** What a tool needs to mount a service again. */
+    public record ServiceRecord(int tag, String name, ByteString configuration) {
+        public static List<ServiceRecord> of(List<Mount> mounts) {
+            return mounts.stream()
+                    .sorted(Comparator.comparingInt(Mount::tag))
+                    .map(mount -> new ServiceRecord(mount.tag(), mount.name(), mount.configuration()))
+                    .toList();
+        }
+
+        public ServiceRecordProto encode() {
+            return ServiceRecordProto.newBuilder()
+                    .setTag(tag)
+                    .setName(name)
+                    .setConfiguration(configuration)
+                    .build();
+        }
+
+        static ServiceRecord decode(ServiceRecordProto encoded) {
+            return new ServiceRecord(encoded.getTag(), encoded.getName(), encoded.getConfiguration());
+        }
+    }
+
+    public GroupRecord {
+        services = List.copyOf(services);
+        settings = ImmutableSortedMap.copyOf(settings);
+    }
+
+    /** A group that was never reconfigured, and whose services are not known. */
+    public GroupRecord(Genesis genesis, GroupConfig.Rules rules) {
+        this(genesis, ConfigurationChain.of(genesis), rules, List.of(), ImmutableSortedMap.of());
+    }
+
+    public GroupRecord with(ConfigurationChain known, List<ServiceRecord> mounted) {
+        return new GroupRecord(genesis, known, rules, mounted, settings);
+    }
+
+    /** What a {@code group.yaml} says. It does not name the services. */
+    public static GroupRecord of(GroupConfig config) {
+        return new GroupRecord(config.genesis(), config.chain(), config.rules(), List.of(), config.services());
+    }
+
+    /** This record, with the longer chain of the two, and with the other's services if it has none. */
+    GroupRecord completedBy(GroupRecord other) {
+        ConfigurationChain longer = chain;
+        for (ByteString page : other.chain.pages().values()) {
+            longer = longer.extendedBy(page, Ed25519.fastest());
+        }
+        return with(longer, services.isEmpty() ? other.services : services);
+    }
+
+    /** The part of a group's rules that decides what a batch executes. */
+    public static HostRules hostRules(GroupConfig.Rules rules) {
+        return new HostRules(
+                rules.window(),
+                rules.checkpointInterval(),
+                rules.clientsMax(),
+                rules.rememberedBytesMax(),
+                rules.pageBytes());
+    }
+
+    /** The content of its file, which ends with a SHA-256 of the rest. */
+    public ByteString toFile() {
+        ByteString body = encode().toByteString();
+        return body.concat(Digest.of(body).bytes());
+    }
+
+    /** Empty if the file is damaged. */
+    public static Optional<GroupRecord> fromFile(ByteString bytes) {
+        ByteString body = bytes.substring(0, Math.max(0, bytes.size() - Digest.BYTES));
+        try {
+            return bytes.endsWith(Digest.of(body).bytes())
+                    ? Optional.of(decode(GroupRecordProto.parseFrom(body)))
+                    : Optional.empty();
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    GroupRecordProto encode() {
+        return GroupRecordProto.newBuilder()
+                .setNonce(genesis.nonce())
+                .addAllReplicas(Lists.transform(genesis.replicas(), ClientId::key))
+                .addAllAuthorityKeys(Lists.transform(genesis.authorityKeys(), ClientId::key))
+                .setAuthorityThreshold(genesis.authorityThreshold())
+                .addAllChain(chain.pages().values())
+                .setRules(RulesProto.newBuilder()
+                        .setWindow(rules.window())
+                        .setCheckpointInterval(rules.checkpointInterval())
+                        .setClientsMax(rules.clientsMax())
+                        .setRememberedBytesMax(rules.rememberedBytesMax())
+                        .setPageBytes(rules.pageBytes())
+                        .setBatchEnvelopesMax(rules.batchEnvelopesMax())
+                        .setEnvelopeBytesMax(rules.envelopeBytesMax()))
+                .addAllServices(Lists.transform(services, ServiceRecord::encode))
+                .addAllSettings(settings.entrySet().stream()
+                        .map(setting -> SettingProto.newBuilder()
+                                .setName(setting.getKey())
+                                .setValue(setting.getValue())
+                                .build())
+                        .toList())
+                .build();
+    }
+
+    /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
+    static GroupRecord decode(GroupRecordProto encoded) {
+        Genesis genesis = new Genesis(
+                encoded.getNonce(),
+                encoded.getReplicasList().stream().map(ClientId::new).toList(),
+                encoded.getAuthorityKeysList().stream().map(ClientId::new).toList(),
+                encoded.getAuthorityThreshold());
+        ConfigurationChain chain = ConfigurationChain.of(genesis);
+        for (ByteString page : encoded.getChainList()) {
+            chain = chain.extendedBy(page, Ed25519.fastest());
+        }
+        RulesProto rules = encoded.getRules();
+        return new GroupRecord(
+                genesis,
+                chain,
+                new GroupConfig.Rules(
+                        rules.getWindow(),
+                        rules.getCheckpointInterval(),
+                        rules.getClientsMax(),
+                        rules.getRememberedBytesMax(),
+                        rules.getPageBytes(),
+                        rules.getBatchEnvelopesMax(),
+                        rules.getEnvelopeBytesMax()),
+                encoded.getServicesList().stream().map(ServiceRecord::decode).toList(),
+                encoded.getSettingsList().stream()
+                        .collect(ImmutableSortedMap.toImmutableSortedMap(
+                                Comparator.<String>naturalOrder(), SettingProto::getName, SettingProto::getValue)));
+    }
+}

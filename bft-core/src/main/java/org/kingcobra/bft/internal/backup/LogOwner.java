@@ -1,0 +1,31 @@
+package org.kingcobra.bft.internal.backup;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * Whose log a file belongs to. Each segment and snapshot begins with it.
+ *
+ * @param history it is left out of the bytes if it has the id of the group
+ */
+public record LogOwner(Digest group, int replica, Digest history) {
+    public ByteString encode() {
+        return group.bytes()
+                .concat(ByteString.copyFrom(new byte[] {(byte) replica}))
+                .concat(history.equals(group) ? ByteString.EMPTY : history.bytes());
+    }
+
+    /** Empty if the bytes are no owner. */
+    public static Optional<LogOwner> decode(ByteString bytes) {
+        if (bytes.size() != Digest.BYTES + 1 && bytes.size() != 2 * Digest.BYTES + 1) {
+            return Optional.empty();
+        }
+        Digest group = new Digest(bytes.substring(0, Digest.BYTES));
+        ByteString history = bytes.substring(Digest.BYTES + 1);
+        return Optional.of(new LogOwner(
+                group,
+                Byte.toUnsignedInt(bytes.byteAt(Digest.BYTES)),
+                history.isEmpty() ? group : new Digest(history)));
+    }
+}

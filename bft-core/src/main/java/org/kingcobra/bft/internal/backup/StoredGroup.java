@@ -1,0 +1,332 @@
+package org.kingcobra.bft.internal.backup;
+
+import com.google.common.base.Joiner;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.ReadOnlyStorage;
+import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.SetAsideFolder;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.transfer.Snapshot;
+import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
+
+/**
+ * Reads a group's state from a backup, from a replica's folder, or from a folder that holds several. It takes only what a
+ * quorum has signed, also from damaged folders and from files that were set aside. It needs no lock and no private key, and
+ * changes no file.
+ */
+public final class StoredGroup {
+    /** Reading in order needs one archive file of each tier at a time. */
+    private static final int CACHED_FILES = 4;
+
+    /**
+     * A verified state.
+     *
+     * @param source the backup or folder that it is from
+     * @param configuration the one whose keys have signed the last batch
+     */
+    public record Restored(ReplicaHost host, Path source, long configuration) {}
+
+    private final Path path;
+
+    /** The one that reaches furthest comes first. */
+    private final List<StoredHistory> ways;
+
+    private final GroupRecord group;
+
+    /** As the other, for whichever group and history the files belong to. */
+    public StoredGroup(Path path) throws IOException {
+        this(path, Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * Finds the logs and snapshots.
+     *
+     * @param known the only group to accept
+     * @param history the only history to accept
+     * @throws IOException if nothing is there, or the files contradict each other. The message says what to do
+     */
+    public StoredGroup(Path path, Optional<GroupRecord> known, Optional<Digest> history) throws IOException {
+        this.path = path;
+        List<StoredHistory> found;
+        try {
+            found = Files.isDirectory(path) ? inFolders(path, known) : List.of(BackupFile.read(path));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        ways = found.stream()
+                .filter(way -> known.isEmpty()
+                        || known.get().genesis().equals(way.group().genesis()))
+                .filter(way -> history.isEmpty() || history.get().equals(way.history()))
+                .sorted(Comparator.<StoredHistory>comparingLong(
+                                way -> way.extent().decided())
+                        .thenComparingLong(way -> way.extent().checkpoint())
+                        .reversed())
+                .toList();
+        if (ways.isEmpty()) {
+            throw new IOException(
+                    found.isEmpty()
+                            ? path
+                                    + " holds no log of a known group: name a backup or a replica's folder, and the group's own group.yaml"
+                            : path + " holds " + describe(found)
+                                    + ", but the group.yaml names another group or history: give the one that belongs to it");
+        }
+        requireOneHistory();
+        group = known.map(trusted -> trusted.completedBy(ways.get(0).group()))
+                .orElse(ways.get(0).group());
+    }
+
+    /** Whether a path is a backup, a replica's folder, or a folder that holds such folders. */
+    public static boolean isAt(Path path) throws IOException {
+        return Files.isDirectory(path) ? !replicaFolders(path).isEmpty() : BackupFile.isBackup(path);
+    }
+
+    private static List<Path> replicaFolders(Path path) throws IOException {
+        if (isOfAReplica(path)) {
+            return List.of(path);
+        }
+        try (Stream<Path> children = Files.list(path)) {
+            return children.filter(Files::isDirectory)
+                    .filter(Files::isReadable)
+                    .filter(StoredGroup::isOfAReplica)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static boolean isOfAReplica(Path folder) {
+        return Files.isDirectory(folder.resolve(SetAsideFolder.NAME)) || LogSalvage.hasLog(new ReadOnlyStorage(folder));
+    }
+
+    private static List<StoredHistory> inFolders(Path path, Optional<GroupRecord> known) throws IOException {
+        Map<Path, Path> replicaByFolder = new LinkedHashMap<>();
+        for (Path folder : replicaFolders(path)) {
+            Path replica = SetAsideFolder.replicaOf(folder);
+            replicaByFolder.put(folder, replica);
+            SetAsideFolder.in(folder).forEach(aside -> replicaByFolder.put(aside, replica));
+        }
+        Map<Digest, GroupRecord> groups = new TreeMap<>();
+        Stream.concat(
+                        known.stream(),
+                        Stream.concat(replicaByFolder.keySet().stream(), replicaByFolder.values().stream())
+                                .flatMap(folder ->
+                                        GroupRecord.fromFile(new ReadOnlyStorage(folder).read(GroupRecord.FILE))
+                                                .stream()))
+                .forEach(group -> groups.merge(group.genesis().groupId(), group, GroupRecord::completedBy));
+        List<StoredHistory> found = new ArrayList<>();
+        replicaByFolder.forEach((folder, replica) -> found.addAll(StoredHistory.inFolder(folder, replica, groups)));
+        return found;
+    }
+
+    /** The longer of two histories need not be the true one, so the operator chooses. */
+    private void requireOneHistory() throws IOException {
+        List<StoredHistory> used =
+                ways.stream().filter(way -> way.extent().decided() > 0).toList();
+        if (used.stream().map(StoredHistory::history).distinct().count() > 1) {
+            throw new IOException(path + " holds several histories (" + describe(used)
+                    + "): name the folder of the true one, or add its line 'history: ID' to the group.yaml");
+        }
+        Map<Long, Digest> decided = new TreeMap<>();
+        for (StoredHistory way : used) {
+            for (Map.Entry<Long, Digest> decision : way.extent().decisions().entrySet()) {
+                if (!decided.computeIfAbsent(decision.getKey(), unused -> decision.getValue())
+                        .equals(decision.getValue())) {
+                    throw new IOException(
+                            path + " holds logs that contradict each other at batch " + decision.getKey() + " ("
+                                    + describe(used)
+                                    + "): replicas have gone on from old copies of their folders. Name the folder to recover from");
+                }
+            }
+        }
+    }
+
+    private static String describe(List<StoredHistory> ways) {
+        Map<String, Long> reach = new TreeMap<>();
+        ways.forEach(way -> reach.merge(
+                way.source() + ": history " + way.history(), way.extent().decided(), Math::max));
+        return Joiner.on("; ").withKeyValueSeparator(" up to batch ").join(reach);
+    }
+
+    public GroupRecord group() {
+        return group;
+    }
+
+    public Digest history() {
+        return ways.get(0).history();
+    }
+
+    /** The last decided batch that the files claim to lead to. */
+    public long sequence() {
+        return ways.get(0).extent().decided();
+    }
+
+    /** The highest batch that any of the files knows of, be it decided or not. */
+    public long votedSequence() {
+        return ways.stream().mapToLong(way -> way.extent().voted()).max().orElseThrow();
+    }
+
+    /**
+     * The state after the last certified batch. The mounts must be all of the group's services.
+     *
+     * @throws MalformedStateException if no state is certified, or the mounts do not fit it
+     */
+    public Restored restore(List<Mount> mounts) throws MalformedStateException {
+        return best(mounts, /* isWhole= */ true);
+    }
+
+    /**
+     * The state of some services at the newest checkpoint. The batches after it are left out, because a service that is not
+     * mounted might change the others in them.
+     */
+    public Restored restoreCheckpoint(List<Mount> some) throws MalformedStateException {
+        return best(some, /* isWhole= */ false);
+    }
+
+    private Restored best(List<Mount> mounts, boolean isWhole) throws MalformedStateException {
+        Optional<Restored> best = Optional.empty();
+        Set<String> problems = new LinkedHashSet<>();
+        for (StoredHistory way : ways) {
+            long claimed = isWhole ? way.extent().decided() : way.extent().checkpoint();
+            if (best.isPresent() && best.get().host().sequence() >= claimed) {
+                continue;
+            }
+            try {
+                Restored found = restore(way, mounts, isWhole);
+                best = best.filter(earlier ->
+                                earlier.host().sequence() >= found.host().sequence())
+                        .or(() -> Optional.of(found));
+            } catch (MalformedStateException | ArchiveException e) {
+                problems.add(way.source() + ": " + e.getMessage());
+            } catch (UnfitServicesException e) {
+                throw new MalformedStateException(
+                        "the given services do not fit " + way.source() + ": " + e.getMessage(), e);
+            }
+        }
+        if (best.isEmpty() || (best.get().host().sequence() == 0 && !problems.isEmpty())) {
+            throw new MalformedStateException("no state is intact and certified (" + String.join("; ", problems)
+                    + "): use another folder or backup");
+        }
+        return best.get();
+    }
+
+    private Restored restore(StoredHistory way, List<Mount> mounts, boolean isWhole) throws MalformedStateException {
+        Genesis genesis = group.genesis();
+        Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(way.history());
+        ReplicaHost host = ReplicaHost.upgradable(
+                genesis,
+                new EnvelopeCheck(
+                        genesis.groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax()),
+                mounts,
+                GroupRecord.hostRules(group.rules()),
+                Ed25519.fastest());
+        host.archive().keepIn(new FoundFiles(host.archive()));
+        StoredHistory.Contents contents = way.contents().get();
+        long membership = 0;
+        if (way.extent().checkpoint() > 0) {
+            Recovered.Snapshot snapshot =
+                    certified(contents.snapshot(), way.extent().checkpoint(), signers);
+            if (isWhole) {
+                host.restore(snapshot.state());
+            } else {
+                host.restoreSome(snapshot.state());
+            }
+            membership = snapshot.checkpoint().slot().membership();
+        }
+        for (Message.Decided decided : isWhole ? contents.decisions() : List.<Message.Decided>of()) {
+            Certificate certificate = decided.certificate();
+            if (certificate.sequence() != host.sequence() + 1
+                    || !certificate.digest().equals(decided.batch().digest())
+                    || !certificate.isValid(
+                            signers.knowing(host.configurations())
+                                    .numbered(host.membership().id()),
+                            SignedKind.ACCEPT)) {
+                break;
+            }
+            host.apply(new DecidedBatch(
+                    certificate.sequence(),
+                    decided.batch().envelopes(),
+                    decided.batch().digests()));
+            membership = certificate.slot().membership();
+        }
+        return new Restored(host, way.source(), Membership.configurationOf(membership));
+    }
+
+    private static Recovered.Snapshot certified(Optional<Recovered.Snapshot> found, long sequence, Membership signers)
+            throws MalformedStateException {
+        Recovered.Snapshot snapshot = found.orElseThrow(
+                () -> new MalformedStateException("the snapshot of batch " + sequence + " is damaged"));
+        Certificate checkpoint = snapshot.checkpoint();
+        List<Page> index = Snapshot.index(snapshot.state().pages(), TransferSettings.DEFAULT.chunkBytes());
+        if (!checkpoint.isValid(signers.numbered(checkpoint.slot().membership()), SignedKind.CHECKPOINT)
+                || !Snapshot.manifest(snapshot.state(), index).digest().equals(checkpoint.digest())) {
+            throw new MalformedStateException("no quorum has signed the snapshot of batch " + sequence);
+        }
+        return snapshot;
+    }
+
+    /** The first intact copy of each archive file. The files that a replay makes stay in memory. */
+    private final class FoundFiles implements ArchiveStore {
+        private final ArchiveStore made = new ArchiveStore.OnHeap();
+        private final LoadingCache<Digest, ByteString> found;
+
+        FoundFiles(Archive archive) {
+            found = CacheBuilder.newBuilder()
+                    .concurrencyLevel(1)
+                    .maximumSize(CACHED_FILES)
+                    .build(CacheLoader.from(root -> ways.stream()
+                            .map(way -> way.archive().apply(root))
+                            .filter(file -> archive.isFile(root, file))
+                            .findFirst()
+                            .orElse(ByteString.EMPTY)));
+        }
+
+        @Override
+        public void put(Digest root, ByteString file) {
+            made.put(root, file);
+        }
+
+        @Override
+        public ByteString read(Digest root, int offset, int length) {
+            ByteString piece = made.read(root, offset, length);
+            return piece.isEmpty() ? ArchiveStore.slice(found.getUnchecked(root), offset, length) : piece;
+        }
+
+        @Override
+        public void quarantine(Digest root) {
+            // The reader gets an exception, and the file stays as it is.
+        }
+    }
+}

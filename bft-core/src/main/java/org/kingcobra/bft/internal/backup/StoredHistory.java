@@ -1,0 +1,117 @@
+package org.kingcobra.bft.internal.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.ReadOnlyStorage;
+import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.LogRecord;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * One way to a group's state: a checkpoint or the genesis, and the decisions after it. Nothing of it is verified yet.
+ *
+ * @param source the backup, or the folder with the log
+ * @param contents reads the snapshot and the batches, which may take as much memory as a replica does
+ * @param archive gives an archive file by its root, or no bytes
+ */
+record StoredHistory(
+        Path source,
+        GroupRecord group,
+        Digest history,
+        Extent extent,
+        Supplier<Contents> contents,
+        Function<Digest, ByteString> archive) {
+    /**
+     * How far the files claim to reach.
+     *
+     * @param checkpoint where the state is from; 0 for the genesis
+     * @param decided the last of the decisions that follow it without a gap
+     * @param voted the highest batch that the files know of
+     * @param decisions the digests of all decided batches in the files, by sequence
+     */
+    record Extent(long checkpoint, long decided, long voted, Map<Long, Digest> decisions) {}
+
+    /** The snapshot is empty for the genesis, and also if it is lost. */
+    record Contents(Optional<Recovered.Snapshot> snapshot, List<Message.Decided> decisions) {}
+
+    /** The ways that a folder with a log offers: one for each snapshot, and one from the genesis. */
+    static List<StoredHistory> inFolder(Path folder, Path replica, Map<Digest, GroupRecord> groups) {
+        LogSalvage log = new LogSalvage(new ReadOnlyStorage(folder));
+        ReadOnlyStorage archive = new ReadOnlyStorage(replica);
+        List<StoredHistory> found = new ArrayList<>();
+        for (ByteString bytes : log.owners()) {
+            Optional<LogOwner> owner = LogOwner.decode(bytes).filter(known -> groups.containsKey(known.group()));
+            if (owner.isPresent()) {
+                GroupRecord group = requireNonNull(groups.get(owner.get().group()));
+                for (Extent extent : extents(log, bytes)) {
+                    found.add(new StoredHistory(
+                            folder,
+                            group,
+                            owner.get().history(),
+                            extent,
+                            () -> read(log, bytes, extent),
+                            root -> archive.readArchived(root.toString(), 0, Integer.MAX_VALUE)));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static List<Extent> extents(LogSalvage log, ByteString owner) {
+        Map<Long, Digest> decided = new TreeMap<>();
+        decisions(log, owner)
+                .forEach((sequence, decision) ->
+                        decided.put(sequence, decision.batch().digest()));
+        long voted = log.highestSequence(owner);
+        return LongStream.concat(log.checkpoints(owner).stream().mapToLong(Certificate::sequence), LongStream.of(0))
+                .mapToObj(checkpoint -> {
+                    long last = checkpoint;
+                    while (decided.containsKey(last + 1)) {
+                        last++;
+                    }
+                    return new Extent(checkpoint, last, voted, decided);
+                })
+                .toList();
+    }
+
+    private static Contents read(LogSalvage log, ByteString owner, Extent extent) {
+        return new Contents(
+                log.snapshot(owner, extent.checkpoint),
+                List.copyOf(decisions(log, owner)
+                        .subMap(extent.checkpoint, false, extent.decided, true)
+                        .values()));
+    }
+
+    /** The decisions whose batches are there too. A batch is logged once, with the replica's WRITE or with the decision. */
+    private static NavigableMap<Long, Message.Decided> decisions(LogSalvage log, ByteString owner) {
+        Map<Digest, Batch> batches = new TreeMap<>();
+        Map<Long, Certificate> certificates = new TreeMap<>();
+        log.forEachRecord(owner, entry -> {
+            if (entry instanceof LogRecord.Wrote wrote) {
+                batches.put(wrote.batch().digest(), wrote.batch());
+            } else if (entry instanceof LogRecord.Decided decided) {
+                certificates.put(decided.decision().sequence(), decided.decision());
+                decided.batch().ifPresent(batch -> batches.put(batch.digest(), batch));
+            }
+        });
+        NavigableMap<Long, Message.Decided> decisions = new TreeMap<>();
+        certificates.forEach((sequence, certificate) -> Optional.ofNullable(batches.get(certificate.digest()))
+                .ifPresent(batch -> decisions.put(sequence, new Message.Decided(certificate, batch))));
+        return decisions;
+    }
+}

@@ -1,0 +1,84 @@
+package org.kingcobra.bft.internal.replica;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.PeerRateLimit;
+import org.kingcobra.bft.internal.transfer.StateTransfer;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.LinkMark;
+import org.kingcobra.bft.model.FormatVersion;
+
+/** Gives a backup the state of a stable checkpoint, archive files, and the decisions after that checkpoint. */
+final class BackupServer {
+    /** A response ends with the piece that makes it larger than this. So it holds up the ordering for about a millisecond. */
+    private static final int RESPONSE_BYTES = 1 << 20;
+
+    private static final int QUESTIONS_MAX = 64;
+
+    /** Each asker gets so many responses in a second, whatever they hold. */
+    private static final int RESPONSES_PER_SECOND = 256;
+
+    private final OrderingReplica order;
+    private final StateTransfer transfer;
+    private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
+
+    BackupServer(OrderingReplica order, StateTransfer transfer) {
+        this.order = order;
+        this.transfer = transfer;
+    }
+
+    /** The asker is a replica id, or -1 for the authority. Beyond its quota the response is empty. */
+    BackupResponse.Builder answer(int asker, BackupRequest request, long nowMicros) {
+        BackupResponse.Builder response = BackupResponse.newBuilder().setNumber(request.getNumber());
+        if (!responses.take(asker, 1, nowMicros)) {
+            return response;
+        }
+        if (request.hasConfiguration()) {
+            response.setHistory(order.membership().history().bytes())
+                    .setLinks(order.membership().chain().linksAfter(request.getConfiguration()));
+            order.readMark()
+                    .ifPresent(mark -> response.setMark(LinkMark.newBuilder()
+                            .setMembership(mark.membership())
+                            .setAccepted(mark.accepted())
+                            .setExecuted(mark.executed())));
+        }
+        if (request.hasDecisionsAfter()) {
+            addDecisions(request.getDecisionsAfter(), response);
+        } else {
+            addAnswers(asker, request.getQuestionsList(), response, nowMicros);
+        }
+        return response;
+    }
+
+    private void addDecisions(long after, BackupResponse.Builder response) {
+        long bytes = 0;
+        for (long sequence = after + 1; bytes < RESPONSE_BYTES; sequence++) {
+            Optional<ByteString> decision =
+                    order.decision(sequence).map(decided -> MessageCodec.encode(decided, FormatVersion.NEWEST));
+            if (decision.isEmpty()) {
+                return;
+            }
+            response.addDecisions(decision.get());
+            bytes += decision.get().size();
+        }
+    }
+
+    private void addAnswers(int asker, List<ByteString> questions, BackupResponse.Builder response, long nowMicros) {
+        long bytes = 0;
+        for (int i = 0; i < Math.min(questions.size(), QUESTIONS_MAX) && bytes < RESPONSE_BYTES; i++) {
+            Optional<ByteString> answer = TransferCodec.decode(questions.get(i))
+                    .flatMap(question -> transfer.answer(asker, question, nowMicros))
+                    .map(TransferCodec::encode);
+            if (answer.isEmpty()) {
+                return;
+            }
+            response.addAnswers(answer.get());
+            bytes += answer.get().size();
+        }
+    }
+}

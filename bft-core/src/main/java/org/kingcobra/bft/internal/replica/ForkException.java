@@ -1,0 +1,11 @@
+package org.kingcobra.bft.internal.replica;
+
+/** A quorum has certified a state that does not continue this replica's. The replica stops, and keeps its files. */
+public final class ForkException extends RuntimeException {
+    ForkException(long fork, long executed) {
+        super(
+                "its folder reaches batch " + executed + ", but a quorum has ordered other batches from batch " + fork
+                        + " on, or earlier: replicas have gone on from old copies of their folders. Its files are kept."
+                        + " If this folder is the true one: stop the others, and run 'kingcobra recover' on it. Otherwise move it away");
+    }
+}
