@@ -98,7 +98,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         if (group.machines().isUpgraded(seat) == isNew) {
             return true;
         } else if (runs && group.deployment().forgets() && !group.isFaulty(seat) && group.faultySeats() >= f) {
-            return ++looksWithoutBudget > LOOKS_WITHOUT_BUDGET_MAX;
+            return group.nowMicros() >= healAtMicros && ++looksWithoutBudget > LOOKS_WITHOUT_BUDGET_MAX;
         }
         group.machines().setUpgraded(seat, isNew);
         everUpgraded.set(seat);
