@@ -31,6 +31,7 @@ import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /** A connection to one replica that follows no rule. It shares no code with the transport. */
@@ -136,7 +137,7 @@ final class Intruder implements Closeable {
     }
 
     void send(Message message) {
-        send(FrameKind.ORDERING, MessageCodec.encode(message));
+        send(FrameKind.ORDERING, MessageCodec.encode(message, FormatVersion.V1)); // The attacked group is mixed.
     }
 
     /** Returns false if the connection has ended. */

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
@@ -222,7 +223,7 @@ class SocketAttacksIT {
         Slot regency = regency(0);
         int seat = leader(regency);
         stolenSeats.add(seat);
-        Membership keys = new Membership(group.id(), 0, group.config.genesis().replicas(), Ed25519.fastest());
+        Membership keys = signers();
         List<Batch> batches =
                 List.of(Batch.of(List.of(attacks.forgedEnvelope())), Batch.of(List.of(attacks.noise(50))), Batch.EMPTY);
         try (Closer closer = Closer.create()) {
@@ -242,6 +243,17 @@ class SocketAttacksIT {
             group.work();
             await().atMost(AttackedGroup.TIMEOUT).until(() -> convicted().contains(seat));
         }
+    }
+
+    /** Signs votes that count in the attacked group's history. */
+    private Membership signers() {
+        Digest history = await().atMost(AttackedGroup.TIMEOUT)
+                .until(
+                        () -> Clients.status(group.config, Duration.ofSeconds(10))
+                                .history(),
+                        Optional::isPresent)
+                .orElseThrow();
+        return new Membership(group.id(), 0, group.config.genesis().replicas(), Ed25519.fastest()).inHistory(history);
     }
 
     @Test
@@ -280,7 +292,7 @@ class SocketAttacksIT {
     void oneKeyDecidesNothingAndMovesNoRegency() throws IOException {
         Slot regency = regency(0);
         Slot far = new Slot(regency.membership(), regency.regency() + 1_000_000, 0);
-        Membership keys = new Membership(group.id(), 0, group.config.genesis().replicas(), Ed25519.fastest());
+        Membership keys = signers();
         Batch batch =
                 Batch.of(List.of(attacks.envelope(Identities.generate(), 1, List.of(Chronicle.line("undecided")))));
         try (Intruder thief = Intruder.as(group, 0, group.key(1), Lane.ORDER_LANE)) {

@@ -259,7 +259,10 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void send(int to, Message message) {
-            transmit(to, Links.Topic.ORDER, MessageCodec.encode(message));
+            Tapped through = links;
+            if (through != null) {
+                transmit(to, Links.Topic.ORDER, MessageCodec.encode(message, through.format(to)));
+            }
         }
 
         @Override
