@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.runtime.LoopbackGroup.append;
 
+import com.google.common.io.Resources;
 import com.google.common.primitives.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -114,6 +115,17 @@ class EmbeddedBackupsTest {
 
         assertTrue(recovery.sequence() < backup.sequence());
         assertTrue(recovery.warnings().get(0).contains("up to " + backup.sequence()), recovery::toString);
+    }
+
+    /** The sample was written once and is never renewed: every later release must recover it. */
+    @Test
+    void theKeptBackupOfVersionOneIsRecovered() throws Exception {
+        Files.write(file, Resources.toByteArray(Resources.getResource("golden/backup-1.bin")));
+        assertEquals(List.of(), recover(Chronicle.MOUNT).warnings());
+        try (ReplicaGroup group = Replicas.embedded(4, GroupOptions.in(folder.resolve("new")), Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            assertEquals(3, append(client, "after the recovery"));
+        }
     }
 
     @Test
