@@ -9,7 +9,6 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
@@ -17,11 +16,12 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.Serializable;
 import java.util.UUID;
+import org.kingcobra.testing.WithoutTests;
 
 /** The rows of the package table that this module is held to: the market and the arbiters. */
 @AnalyzeClasses(
         packages = {"org.kingcobra.request", "org.kingcobra.arbiter"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = WithoutTests.class)
 @ArchTag("full")
 class ArchitectureTest {
     private static final String[] OURS = {

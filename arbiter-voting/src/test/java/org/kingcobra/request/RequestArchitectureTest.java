@@ -3,15 +3,15 @@ package org.kingcobra.request;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.Serializable;
+import org.kingcobra.testing.WithoutTests;
 
 /** The market's row of the package table: a pure function of the order, above the ledger and below the arbiters. */
-@AnalyzeClasses(packages = "org.kingcobra.request", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.kingcobra.request", importOptions = WithoutTests.class)
 @ArchTag("full")
 class RequestArchitectureTest {
     private static final String MARKET = "org.kingcobra.request";

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
@@ -20,9 +19,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.kingcobra.testing.WithoutTests;
 
 /** Who may know the bare artifact, and that measuring knows nothing of what is measured. */
-@AnalyzeClasses(packages = "org.kingcobra", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.kingcobra", importOptions = WithoutTests.class)
 @ArchTag("full")
 class ArchitectureTest {
     private static final String BENCH = "org.kingcobra.bench";

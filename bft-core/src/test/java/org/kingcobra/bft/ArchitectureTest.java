@@ -28,11 +28,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.FolderLock;
+import org.kingcobra.testing.WithoutTests;
 
 /** The package table, held by a test: who may touch the world outside, and who may know whom. */
 @AnalyzeClasses(
         packages = {"org.kingcobra", "bftsmart"},
-        importOptions = {ImportOption.DoNotIncludeTests.class, ImportOption.DoNotIncludeJars.class})
+        importOptions = {WithoutTests.class, ImportOption.DoNotIncludeJars.class})
 @ArchTag("full")
 class ArchitectureTest {
     private static final String ROOT = "org.kingcobra.bft";
@@ -107,11 +108,12 @@ class ArchitectureTest {
             Map.entry(INTERNAL + ".transfer", "membership order state wire"),
             Map.entry(INTERNAL + ".log", "bft order state wire"),
             Map.entry(INTERNAL + ".replica", "bft crypto engine execution log membership order state transfer wire"),
+            Map.entry(INTERNAL + ".backup", "bft crypto engine execution log membership order state transfer wire"),
             Map.entry(INTERNAL + ".bftsmart", "bft engine"),
             Map.entry(INTERNAL + ".net", "bft crypto wire"),
             Map.entry(
                     INTERNAL + ".runtime",
-                    "bft client crypto engine execution log membership net order replica state transfer wire")));
+                    "backup bft client crypto engine execution log membership net order replica state transfer wire")));
 
     /** The files below the pure log, and the thread that writes them. */
     private static final DescribedPredicate<JavaClass> REAL_FILES = named(
@@ -119,7 +121,7 @@ class ArchitectureTest {
             type -> type.getName()
                     .matches(
                             INTERNAL.replace(".", "\\.")
-                                    + "\\.log\\.(FileStorage|FileDescriptors|ReplicaFolder|ArchiveFolder|ReadOnlyStorage)(\\$.*)?"));
+                                    + "\\.log\\.(FileStorage|FileDescriptors|ReplicaFolder|ArchiveFolder|ReadOnlyStorage|SetAsideFolder)(\\$.*)?"));
 
     @ArchTest
     static final ArchRule NO_THREADS_OR_CLOCKS_IN_PURE_PACKAGES = noClasses()
@@ -172,6 +174,7 @@ class ArchitectureTest {
             .and()
             .doNotHaveFullyQualifiedName(CRYPTO + ".KeyFiles")
             .and(not(belongToAnyOf(
+                    Backups.class,
                     ClientFolder.class,
                     FolderLock.class,
                     GroupOptions.class,

@@ -9,16 +9,16 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMember;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
+import org.kingcobra.testing.WithoutTests;
 
 /** The rows of the package table that this module is held to. */
-@AnalyzeClasses(packages = "org.kingcobra.fusion", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.kingcobra.fusion", importOptions = WithoutTests.class)
 @ArchTag("full")
 class ArchitectureTest {
     private static final List<String> FLOATING = List.of("double", "float", "java.lang.Double", "java.lang.Float");

@@ -3,7 +3,6 @@ package org.kingcobra.mac;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
@@ -14,8 +13,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import org.kingcobra.testing.WithoutTests;
 
-@AnalyzeClasses(packages = "org.kingcobra.mac", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.kingcobra.mac", importOptions = WithoutTests.class)
 @ArchTag("full")
 class ArchitectureTest {
     @ArchTest

@@ -4,14 +4,14 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import org.kingcobra.testing.WithoutTests;
 
 /** The simulator's rows of the package table: it is pure, and rests on bft-core alone. */
-@AnalyzeClasses(packages = "org.kingcobra.sim", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.kingcobra.sim", importOptions = WithoutTests.class)
 @ArchTag("full")
 class ArchitectureTest {
     @ArchTest

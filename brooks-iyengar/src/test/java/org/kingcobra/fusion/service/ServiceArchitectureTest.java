@@ -3,16 +3,16 @@ package org.kingcobra.fusion.service;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.HashMap;
 import java.util.HashSet;
+import org.kingcobra.testing.WithoutTests;
 
 /** What a replicated service must not lean on. */
-@AnalyzeClasses(packages = "org.kingcobra.fusion.service", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "org.kingcobra.fusion.service", importOptions = WithoutTests.class)
 @ArchTag("full")
 class ServiceArchitectureTest {
     @ArchTest
