@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.CommandProvider;
@@ -28,6 +30,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class BackupCommand implements Callable<Integer> {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
     @Spec
     private CommandSpec spec;
 
@@ -79,6 +83,16 @@ final class BackupCommand implements Callable<Integer> {
                                     backup.history().abbreviated(),
                                     backup.sequence()))
                             + "\n");
+            if (config.history().isEmpty()
+                    && new StatusAdvice(Clients.status(config, STATUS_TIMEOUT), Optional.empty())
+                            .hasSeveralHistories()) {
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                "kingcobra: the replicas know of more than one history, and this backup may hold the wrong one."
+                                        + " Keep the older backups, and run 'kingcobra status'");
+                return ExitCode.FOUND_WRONG;
+            }
             return ExitCode.OK;
         } catch (IOException e) {
             spec.commandLine()

@@ -8,6 +8,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.backup.GroupRecord;
@@ -105,7 +107,11 @@ final class RecoverCommand implements Callable<Integer> {
                     successor,
                     mounts(old).toArray(Mount[]::new));
             GroupConfig config = GroupConfig.load(target.folder.resolve(GroupConfig.FILE_NAME));
-            print(recovery, config, old.isPresent() ? copyKeys(old.get(), config) : List.of(GroupConfig.AUTHORITY));
+            print(
+                    recovery,
+                    old,
+                    config,
+                    old.isPresent() ? copyKeys(old.get(), config) : List.of(GroupConfig.AUTHORITY));
             return ExitCode.OK;
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             throw new UsageException(SafeText.line("nothing was recovered: " + describe(e)));
@@ -149,7 +155,13 @@ final class RecoverCommand implements Callable<Integer> {
         return copied;
     }
 
-    private void print(Backups.Recovery recovery, GroupConfig config, List<String> clientKeys) {
+    private static boolean isRunning(GroupConfig group) {
+        return Clients.status(group, Duration.ofSeconds(2)).replicas().stream()
+                .anyMatch(seat -> seat.report().isPresent());
+    }
+
+    private void print(
+            Backups.Recovery recovery, Optional<GroupConfig> old, GroupConfig config, List<String> clientKeys) {
         List<String> lines = new ArrayList<>();
         Instant time = recovery.agreedTime().truncatedTo(ChronoUnit.SECONDS);
         lines.add("recovered batch " + recovery.sequence() + " of group "
@@ -159,6 +171,10 @@ final class RecoverCommand implements Callable<Integer> {
         lines.addAll(recovery.warnings());
         lines.add(
                 "The old group must stay stopped, or its coins exist twice. Destroy its replicas' keys, and keep its folders until this group has a backup.");
+        old.filter(RecoverCommand::isRunning)
+                .ifPresent(
+                        running -> lines.add(
+                                "Replicas of the old group still answer. Stop them now, and recover from a newer state if they have served clients."));
         lines.add(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME));
         config.addresses()

@@ -21,6 +21,7 @@ final class StatusAdvice {
     private final GroupStatus status;
     private final List<String> findings = new ArrayList<>();
     private final List<String> hints = new ArrayList<>();
+    private boolean hasSeveralHistories;
 
     /** The history is the only one that the group.yaml accepts, if it names one. */
     StatusAdvice(GroupStatus status, Optional<Digest> history) {
@@ -34,16 +35,27 @@ final class StatusAdvice {
                 remedy(health).ifPresent(remedy -> findings.add(name(ids) + ": " + remedy));
             }
         }
-        List<Integer> down = ids(seat -> seat.health().isEmpty());
+        List<Integer> foreign = ids(seat -> seat.problem().contains("expected a certificate of group"));
+        if (!foreign.isEmpty()) {
+            findings.add(
+                    name(foreign)
+                            + ": another group answers there. After a recovery, stop the old group, and use the new group.yaml.");
+        }
+        List<Integer> down = ids(seat -> seat.health().isEmpty() && !foreign.contains(seat.id()));
         if (!down.isEmpty()) {
-            findings.add(name(down) + ": no answer. Read the log there, and start the process again.");
+            findings.add(
+                    name(down)
+                            + ": no answer. Read the log there first: a replica also stops to keep its files from a fork. Then start the process again.");
         }
         status.replicas()
-                .forEach(seat -> seat.report()
-                        .filter(report -> report.damagedFiles() > 0)
-                        .ifPresent(
-                                report -> hints.add("replica " + seat.id() + ": damaged files found since its start: "
-                                        + report.damagedFiles() + ". Its log names them. Check its disk.")));
+                .forEach(
+                        seat -> seat.report()
+                                .filter(report -> report.damagedFiles() > 0)
+                                .ifPresent(
+                                        report -> hints.add(
+                                                "replica " + seat.id() + ": damaged files found since its start: "
+                                                        + report.damagedFiles()
+                                                        + ". Its log names them. Check its disk, unless it was started on a copy of its folder.")));
         if (history.isEmpty() && findings.isEmpty()) {
             status.history()
                     .ifPresent(agreed -> hints.add("Add the line 'history: " + agreed
@@ -54,6 +66,10 @@ final class StatusAdvice {
     /** Whether something is wrong now. */
     boolean hasFindings() {
         return !findings.isEmpty();
+    }
+
+    boolean hasSeveralHistories() {
+        return hasSeveralHistories;
     }
 
     /** The most urgent one comes first. */
@@ -73,10 +89,10 @@ final class StatusAdvice {
                     .max(Comparator.comparingLong(
                             seat -> seat.report().orElseThrow().sequence()))
                     .map(seat -> "the folder of replica " + seat.id())
-                    .orElse("any replica's folder");
+                    .orElse("any folder that holds a log");
             findings.add("The group cannot go on: " + name(lost)
                     + " have lost their votes, and no quorum is left to take them back."
-                    + " If their folders still exist, start them on those. Otherwise stop all replicas, and run"
+                    + " If their folders still exist, check --data and the mounts, and start them on those. Otherwise stop all replicas, and run"
                     + " 'kingcobra recover --config group.yaml --dir NEW --from FOLDER' on " + furthest
                     + ", or on a backup.");
         }
@@ -99,7 +115,8 @@ final class StatusAdvice {
                         > status.size().f());
         boolean isUnwanted =
                 wanted.isPresent() && byHistory.keySet().stream().anyMatch(history -> !history.equals(wanted.get()));
-        if (byHistory.keySet().size() > 1 || !absent.isEmpty() || isUnwanted) {
+        hasSeveralHistories = byHistory.keySet().size() > 1 || !absent.isEmpty() || isUnwanted;
+        if (hasSeveralHistories) {
             List<String> parts = new ArrayList<>();
             byHistory.asMap().forEach((history, ids) -> parts.add(name(ids) + " in " + history.abbreviated()));
             if (!absent.isEmpty()) {

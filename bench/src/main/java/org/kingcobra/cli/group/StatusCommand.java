@@ -68,7 +68,7 @@ final class StatusCommand implements Callable<Integer> {
                     state,
                     seat.report().map(StatusCommand::details).orElse(seat.problem())));
         }
-        out.print(ServiceLines.of(status));
+        out.print(status.faultsStillTolerated() < 0 ? "" : ServiceLines.of(status));
         StatusAdvice advice = new StatusAdvice(status, config.history());
         advice.lines().forEach(line -> out.print(SafeText.line(line) + "\n"));
         long ready = status.replicas().stream()

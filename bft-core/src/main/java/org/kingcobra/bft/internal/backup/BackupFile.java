@@ -3,8 +3,9 @@ package org.kingcobra.bft.internal.backup;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Range;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
@@ -35,6 +36,7 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.wire.BackupHeaderProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.Page;
@@ -77,7 +79,7 @@ public final class BackupFile {
         private final MessageDigest sha256 = Digest.newSha256();
         private final DataOutputStream out;
 
-        Writer(Path file, GroupRecord group, Digest history) throws IOException {
+        Writer(Path file, GroupRecord group, Digest history, List<HeadProto> heads) throws IOException {
             this.file = file.toAbsolutePath();
             this.draft =
                     Files.createTempFile(requireNonNull(this.file.getParent()), file.getFileName() + ".", ".partial");
@@ -90,6 +92,7 @@ public final class BackupFile {
                     BackupHeaderProto.newBuilder()
                             .setGroup(group.encode())
                             .setHistory(history.bytes())
+                            .addAllHeads(heads)
                             .build()
                             .toByteString());
         }
@@ -220,16 +223,20 @@ public final class BackupFile {
         }
 
         StoredHistory result() {
+            SetMultimap<Long, Digest> heads =
+                    MultimapBuilder.treeKeys().treeSetValues().build();
+            header.getHeadsList().forEach(head -> heads.put(head.getSequence(), new Digest(head.getChainHead())));
             StoredHistory.Contents contents = new StoredHistory.Contents(
                     checkpoint.map(certificate -> new Recovered.Snapshot(certificate, new StateImage(summary, pages))),
-                    decisions);
+                    decisions,
+                    heads);
             long sequence = checkpoint.map(Certificate::sequence).orElse(0L) + decisions.size();
             return new StoredHistory(
                     file,
                     GroupRecord.decode(header.getGroup()),
                     new Digest(header.getHistory()),
                     new StoredHistory.Extent(
-                            checkpoint.map(Certificate::sequence).orElse(0L), sequence, sequence, ImmutableMap.of()),
+                            checkpoint.map(Certificate::sequence).orElse(0L), sequence, sequence, List.of()),
                     () -> contents,
                     this::archiveFile);
         }

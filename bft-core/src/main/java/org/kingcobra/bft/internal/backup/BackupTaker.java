@@ -39,6 +39,7 @@ import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.ServiceRecordProto;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
@@ -125,9 +126,14 @@ public final class BackupTaker {
     }
 
     private Backups.Backup attempt(Path file) throws IOException, InterruptedException, Unavailable {
-        Optional<Certificate> checkpoint = newestCheckpoint(poll());
+        List<BackupResponse> responses = poll();
+        Optional<Certificate> checkpoint = newestCheckpoint(responses);
+        List<HeadProto> heads = responses.stream()
+                .map(BackupResponse::getHead)
+                .filter(head -> head.getChainHead().size() == Digest.BYTES)
+                .toList();
         Digest certified = history.orElseThrow();
-        try (BackupFile.Writer out = new BackupFile.Writer(file, group, certified)) {
+        try (BackupFile.Writer out = new BackupFile.Writer(file, group, certified, heads)) {
             long sequence = copyDecisions(checkpoint.map(Certificate::sequence).orElse(0L), out);
             if (checkpoint.isPresent()) {
                 copyArchive(copyState(checkpoint.get(), out), out);
@@ -170,9 +176,10 @@ public final class BackupTaker {
                 .orElse(List.of());
         group = group.with(chain, Lists.transform(services, GroupRecord.ServiceRecord::decode));
         if (configuration != asked.number() || responses.size() < asked.size().quorum()) {
-            throw new Unavailable("a backup needs " + asked.size().quorum()
-                    + " replicas that vote in one history, but only these answer as such: " + responses.keySet()
-                    + ". Run 'kingcobra status'. Without a quorum, 'kingcobra recover' still reads a replica's folder");
+            throw new Unavailable(
+                    "a backup needs " + asked.size().quorum()
+                            + " replicas that have a quorum and vote in one history, but only " + responses.size()
+                            + " do. Run 'kingcobra status'. Without a quorum, 'kingcobra recover' still reads a replica's folder");
         }
         waitedNanos.clear();
         responses.keySet().forEach(replica -> waitedNanos.put(replica, 0L));
@@ -251,7 +258,6 @@ public final class BackupTaker {
             long after = last;
             for (Message.Decided decided : fetch(
                     "batch " + (after + 1),
-                    1,
                     BackupRequest.newBuilder().setDecisionsAfter(after),
                     response -> decisions(response, after))) {
                 out.decision(decided);
@@ -284,7 +290,6 @@ public final class BackupTaker {
         long sequence = checkpoint.sequence();
         Manifest manifest = fetch(
                         "the state of batch " + sequence,
-                        ROUNDS,
                         questions(Stream.of(new TransferMessage.AskManifest(sequence))),
                         response -> answers(response, TransferMessage.FoundManifest.class)
                                 .map(TransferMessage.FoundManifest::manifest)
@@ -336,7 +341,6 @@ public final class BackupTaker {
         int count = Math.min(CHUNKS_PER_REQUEST, expected.size());
         return fetch(
                 "chunk " + first + " of the state of batch " + sequence,
-                ROUNDS,
                 questions(IntStream.range(first, first + count)
                         .mapToObj(index -> new TransferMessage.AskChunk(sequence, index))),
                 response -> {
@@ -360,7 +364,6 @@ public final class BackupTaker {
             Archive.FileId id = missing.removeLast();
             Map.Entry<ByteString, List<Archive.FileId>> file = fetch(
                             "archive file " + id.root(),
-                            ROUNDS,
                             questions(Stream.of(new TransferMessage.AskFile(id.root()))),
                             response -> answers(response, TransferMessage.FoundFile.class)
                                     .limit(1)
@@ -380,10 +383,9 @@ public final class BackupTaker {
      *
      * @param valid the pieces of a response that verify
      */
-    private <T> List<T> fetch(
-            String piece, int rounds, BackupRequest.Builder request, Function<BackupResponse, List<T>> valid)
+    private <T> List<T> fetch(String piece, BackupRequest.Builder request, Function<BackupResponse, List<T>> valid)
             throws InterruptedException, Unavailable {
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < ROUNDS; round++) {
             Thread.sleep(round == 0 ? 0 : PAUSE.toMillis());
             for (int donor : waitedNanos.entrySet().stream()
                     .sorted(Map.Entry.comparingByValue())

@@ -4,6 +4,8 @@ import com.google.common.base.Joiner;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -35,6 +38,7 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.Archive;
@@ -56,9 +60,10 @@ public final class StoredGroup {
      * A verified state.
      *
      * @param source the backup or folder that it is from
-     * @param configuration the one whose keys have signed the last batch
+     * @param configuration the oldest one whose keys it rests on: that of its checkpoint
+     * @param differingSequence the first batch after which the mounts gave another chain head than the files name
      */
-    public record Restored(ReplicaHost host, Path source, long configuration) {}
+    public record Restored(ReplicaHost host, Path source, long configuration, OptionalLong differingSequence) {}
 
     private final Path path;
 
@@ -100,9 +105,9 @@ public final class StoredGroup {
             throw new IOException(
                     found.isEmpty()
                             ? path
-                                    + " holds no log of a known group: name a backup or a replica's folder, and the group's own group.yaml"
-                            : path + " holds " + describe(found)
-                                    + ", but the group.yaml names another group or history: give the one that belongs to it");
+                                    + " holds no log of a known group: name one backup file or a replica's folder, and the group's own group.yaml"
+                            : "the group.yaml names another group or history than the files (" + describe(found)
+                                    + "): give the one that belongs to them");
         }
         requireOneHistory();
         group = known.map(trusted -> trusted.completedBy(ways.get(0).group()))
@@ -151,26 +156,50 @@ public final class StoredGroup {
         return found;
     }
 
-    /** The longer of two histories need not be the true one, so the operator chooses. */
+    /**
+     * The longer of two histories need not be the true one, so the operator chooses. Only certified claims count here, so the
+     * folder of a faulty replica cannot keep the others from being used.
+     */
     private void requireOneHistory() throws IOException {
-        List<StoredHistory> used =
-                ways.stream().filter(way -> way.extent().decided() > 0).toList();
-        if (used.stream().map(StoredHistory::history).distinct().count() > 1) {
+        List<StoredHistory> used = ways.stream()
+                .filter(way -> way.extent().decided() > 0
+                        && way.extent().certificates().stream().anyMatch(certificate -> isValid(certificate, way)))
+                .toList();
+        if (used.stream()
+                        .map(way -> List.of(way.group().genesis(), way.history()))
+                        .distinct()
+                        .count()
+                > 1) {
             throw new IOException(path + " holds several histories (" + describe(used)
                     + "): name the folder of the true one, or add its line 'history: ID' to the group.yaml");
         }
-        Map<Long, Digest> decided = new TreeMap<>();
-        for (StoredHistory way : used) {
-            for (Map.Entry<Long, Digest> decision : way.extent().decisions().entrySet()) {
-                if (!decided.computeIfAbsent(decision.getKey(), unused -> decision.getValue())
-                        .equals(decision.getValue())) {
-                    throw new IOException(
-                            path + " holds logs that contradict each other at batch " + decision.getKey() + " ("
-                                    + describe(used)
-                                    + "): replicas have gone on from old copies of their folders. Name the folder to recover from");
-                }
+        SetMultimap<Long, Certificate> decided =
+                MultimapBuilder.treeKeys().linkedHashSetValues().build();
+        used.stream()
+                .flatMap(way -> way.extent().certificates().stream())
+                .filter(certificate -> certificate.kind() == SignedKind.ACCEPT)
+                .forEach(decision -> decided.put(decision.sequence(), decision));
+        for (long sequence : decided.keySet()) {
+            if (differ(decided.get(sequence).stream())
+                    && differ(decided.get(sequence).stream().filter(decision -> isValid(decision, used.get(0))))) {
+                throw new IOException(
+                        path + " holds logs that contradict each other at batch " + sequence + " ("
+                                + describe(used)
+                                + "): replicas have gone on from old copies of their folders. Name the one folder to recover from. To choose a replica's current files, first move its folder set-aside elsewhere");
             }
         }
+    }
+
+    private static boolean differ(Stream<Certificate> certificates) {
+        return certificates.map(Certificate::digest).distinct().count() > 1;
+    }
+
+    private static boolean isValid(Certificate certificate, StoredHistory way) {
+        return certificate.isValid(
+                Membership.first(way.group().chain(), Ed25519.fastest())
+                        .inHistory(way.history())
+                        .numbered(certificate.slot().membership()),
+                certificate.kind());
     }
 
     private static String describe(List<StoredHistory> ways) {
@@ -265,6 +294,7 @@ public final class StoredGroup {
             }
             membership = snapshot.checkpoint().slot().membership();
         }
+        OptionalLong differing = OptionalLong.empty();
         for (Message.Decided decided : isWhole ? contents.decisions() : List.<Message.Decided>of()) {
             Certificate certificate = decided.certificate();
             if (certificate.sequence() != host.sequence() + 1
@@ -279,9 +309,30 @@ public final class StoredGroup {
                     certificate.sequence(),
                     decided.batch().envelopes(),
                     decided.batch().digests()));
-            membership = certificate.slot().membership();
+            Set<Digest> heads = contents.heads().get(host.sequence());
+            if (differing.isEmpty() && !heads.isEmpty() && !heads.contains(host.chainHead())) {
+                differing = OptionalLong.of(host.sequence());
+            }
         }
-        return new Restored(host, way.source(), Membership.configurationOf(membership));
+        if (isWhole && host.sequence() < way.extent().decided() && !Files.isDirectory(way.source())) {
+            throw new MalformedStateException(
+                    "no quorum has signed batch " + (host.sequence() + 1) + ", so the backup was altered");
+        }
+        requireKnownChain(host.configurations());
+        return new Restored(host, way.source(), Membership.configurationOf(membership), differing);
+    }
+
+    /** Retired keys may have leaked. They must not bring in other configurations, and with them another authority. */
+    private void requireKnownChain(ConfigurationChain stated) throws MalformedStateException {
+        ConfigurationChain known = group.chain();
+        for (ByteString page : stated.pages().values()) {
+            known = known.extendedBy(page, Ed25519.fastest());
+        }
+        for (long number = 0; number <= stated.newest().number(); number++) {
+            if (!known.numbered(number).equals(stated.numbered(number))) {
+                throw new MalformedStateException("its configuration " + number + " is not the group's");
+            }
+        }
     }
 
     private static Recovered.Snapshot certified(Optional<Recovered.Snapshot> found, long sequence, Membership signers)

@@ -2,6 +2,11 @@ package org.kingcobra.bft.internal.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,12 +47,18 @@ record StoredHistory(
      * @param checkpoint where the state is from; 0 for the genesis
      * @param decided the last of the decisions that follow it without a gap
      * @param voted the highest batch that the files know of
-     * @param decisions the digests of all decided batches in the files, by sequence
+     * @param certificates of all decisions and checkpoints in a log; none for a backup, which is alone
      */
-    record Extent(long checkpoint, long decided, long voted, Map<Long, Digest> decisions) {}
+    record Extent(long checkpoint, long decided, long voted, List<Certificate> certificates) {}
 
-    /** The snapshot is empty for the genesis, and also if it is lost. */
-    record Contents(Optional<Recovered.Snapshot> snapshot, List<Message.Decided> decisions) {}
+    /**
+     * What a replay needs.
+     *
+     * @param snapshot empty for the genesis, and also if it is lost
+     * @param heads the chain heads that replicas had after some batches. Nothing certifies them
+     */
+    record Contents(
+            Optional<Recovered.Snapshot> snapshot, List<Message.Decided> decisions, SetMultimap<Long, Digest> heads) {}
 
     /** The ways that a folder with a log offers: one for each snapshot, and one from the genesis. */
     static List<StoredHistory> inFolder(Path folder, Path replica, Map<Digest, GroupRecord> groups) {
@@ -73,10 +84,9 @@ record StoredHistory(
     }
 
     private static List<Extent> extents(LogSalvage log, ByteString owner) {
-        Map<Long, Digest> decided = new TreeMap<>();
-        decisions(log, owner)
-                .forEach((sequence, decision) ->
-                        decided.put(sequence, decision.batch().digest()));
+        Map<Long, Certificate> decided = Maps.transformValues(decisions(log, owner), Message.Decided::certificate);
+        List<Certificate> certificates =
+                ImmutableList.copyOf(Iterables.concat(log.checkpoints(owner), decided.values()));
         long voted = log.highestSequence(owner);
         return LongStream.concat(log.checkpoints(owner).stream().mapToLong(Certificate::sequence), LongStream.of(0))
                 .mapToObj(checkpoint -> {
@@ -84,17 +94,25 @@ record StoredHistory(
                     while (decided.containsKey(last + 1)) {
                         last++;
                     }
-                    return new Extent(checkpoint, last, voted, decided);
+                    return new Extent(checkpoint, last, voted, certificates);
                 })
                 .toList();
     }
 
     private static Contents read(LogSalvage log, ByteString owner, Extent extent) {
+        SetMultimap<Long, Digest> heads =
+                MultimapBuilder.treeKeys().treeSetValues().build();
+        log.forEachRecord(owner, entry -> {
+            if (entry instanceof LogRecord.Executed executed) {
+                heads.put(executed.sequence(), executed.chainHead());
+            }
+        });
         return new Contents(
                 log.snapshot(owner, extent.checkpoint),
                 List.copyOf(decisions(log, owner)
                         .subMap(extent.checkpoint, false, extent.decided, true)
-                        .values()));
+                        .values()),
+                heads);
     }
 
     /** The decisions whose batches are there too. A batch is logged once, with the replica's WRITE or with the decision. */

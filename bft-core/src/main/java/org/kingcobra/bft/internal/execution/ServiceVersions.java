@@ -217,12 +217,15 @@ final class ServiceVersions {
     }
 
     /**
-     * The version comes into force with the collections that all its announcers declare. If all of them have a newer
-     * version too, their collections may belong to that one, so none is added.
+     * The version comes into force with the collections that all its announcers declare. Those of a release with a
+     * newer version may belong to that one. So none is added unless f+1 announcers have no newer version.
      */
     private void enter(ServiceRange wanted, Configuration configuration, long sequence) {
         List<ServiceRange> runners = runners(configuration, wanted).toList();
-        ServiceRange shared = runners.stream().anyMatch(runner -> runner.newest() == wanted.newest())
+        ServiceRange shared = runners.stream()
+                                .filter(runner -> runner.newest() == wanted.newest())
+                                .count()
+                        > configuration.size().f()
                 ? runners.stream().reduce(ServiceRange::sharedWith).orElseThrow()
                 : wanted;
         table.set(table().with(wanted.at(wanted.newest(), shared.collections()), sequence + 1));

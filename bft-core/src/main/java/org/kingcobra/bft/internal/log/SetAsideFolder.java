@@ -1,21 +1,26 @@
 package org.kingcobra.bft.internal.log;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files that a replica has distrusted. Each time has a subfolder {@code set-aside/N}, with a note that says why.
@@ -25,16 +30,25 @@ public final class SetAsideFolder {
     /** The name within a replica's folder. */
     public static final String NAME = "set-aside";
 
+    /**
+     * So many of the subfolders that a checkpoint covers stay all the same. The checkpoint may be of a fork from old copies of
+     * folders, and damaged files cannot show that. They may then be the only ones with the true batches.
+     */
+    static final int COVERED_KEPT = 2;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SetAsideFolder.class);
     private static final String MOVING = ".moving";
     private static final String NOTE = "why.txt";
-    private static final String UNTIL = "These files are deleted once the replica has a stable checkpoint of batch ";
+    private static final String UNTIL =
+            "These files stay until two newer ones are set aside, and the replica has a stable checkpoint of batch ";
     private static final Pattern COVERED_AT = Pattern.compile("(?m)^" + UNTIL + "(\\d{1,18}) or later\\.$");
 
     private final Path replica;
     private final Path path;
 
     /** The last batch of each subfolder that a checkpoint can replace. Only the thread that writes uses it after the start. */
-    private final TreeMap<Path, Long> replaceable = new TreeMap<>();
+    private final TreeMap<Path, Long> replaceable =
+            new TreeMap<>(Comparator.comparingLong(SetAsideFolder::number).thenComparing(Path::compareTo));
 
     /** Finishes a move that a crash has interrupted. The replica's folder must be locked. */
     SetAsideFolder(Path replica) throws IOException {
@@ -65,12 +79,14 @@ public final class SetAsideFolder {
         return above != null && above.endsWith(NAME) ? requireNonNull(above.getParent()) : folder;
     }
 
+    /** A subfolder that the operator has renamed counts as 0. */
+    private static long number(Path folder) {
+        return requireNonNullElse(Ints.tryParse(folder.getFileName().toString()), 0);
+    }
+
     /** Creates the next subfolder with its note. No file has moved yet, but from now on all will. */
     Path begin(String reason, long lastSequence) throws IOException {
-        int number = 1;
-        while (Files.exists(path.resolve(Integer.toString(number)))) {
-            number++;
-        }
+        long number = 1 + in(replica).stream().mapToLong(SetAsideFolder::number).reduce(0, Math::max);
         Path folder = path.resolve(number + MOVING);
         ReplicaFolder.create(folder);
         String end = lastSequence == Long.MAX_VALUE
@@ -113,13 +129,18 @@ public final class SetAsideFolder {
         }
     }
 
-    /** Deletes the subfolders that the state after this batch replaces. */
+    /** Deletes the subfolders that the state after this batch covers, but for the newest {@link #COVERED_KEPT}. */
     void discard(long sequence) throws IOException {
-        for (Path folder : List.copyOf(
-                Maps.filterValues(replaceable, last -> last <= sequence).keySet())) {
+        List<Path> covered = List.copyOf(
+                Maps.filterValues(replaceable, last -> last <= sequence).keySet());
+        for (Path folder : covered.subList(0, Math.max(0, covered.size() - COVERED_KEPT))) {
             replaceable.remove(folder);
             if (Files.exists(folder.resolve(NOTE))) { // Else the operator has taken it away, or wants to keep it.
                 MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+                LOG.info(
+                        "deleted {}: the checkpoint of batch {} covers it, and newer files are set aside",
+                        folder,
+                        sequence);
             }
         }
     }

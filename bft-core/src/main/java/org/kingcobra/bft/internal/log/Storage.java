@@ -58,6 +58,6 @@ public interface Storage {
      */
     Outcome setAside(String reason, long lastSequence);
 
-    /** The state after this batch is on disk. Deletes the files that were set aside and know of no later batch. */
+    /** The state after this batch is on disk. Files that were set aside and know of no later batch may be deleted now. */
     void discardSetAside(long sequence);
 }

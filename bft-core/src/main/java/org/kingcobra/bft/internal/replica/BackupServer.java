@@ -23,9 +23,14 @@ final class BackupServer {
     /** Each asker gets so many responses in a second, whatever they hold. */
     private static final int RESPONSES_PER_SECOND = 256;
 
+    /** Each asker gets so many bytes of decisions in a quarter of a second. {@code SnapshotServer} limits the other pieces. */
+    private static final int DECISION_BYTES_PER_PERIOD = 4 << 20;
+
     private final OrderingReplica order;
     private final StateTransfer transfer;
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
+
+    private final PeerRateLimit decisionBytes = new PeerRateLimit(DECISION_BYTES_PER_PERIOD, 250_000);
 
     BackupServer(OrderingReplica order, StateTransfer transfer) {
         this.order = order;
@@ -48,16 +53,16 @@ final class BackupServer {
                             .setExecuted(mark.executed())));
         }
         if (request.hasDecisionsAfter()) {
-            addDecisions(request.getDecisionsAfter(), response);
+            addDecisions(asker, request.getDecisionsAfter(), response, nowMicros);
         } else {
             addAnswers(asker, request.getQuestionsList(), response, nowMicros);
         }
         return response;
     }
 
-    private void addDecisions(long after, BackupResponse.Builder response) {
+    private void addDecisions(int asker, long after, BackupResponse.Builder response, long nowMicros) {
         long bytes = 0;
-        for (long sequence = after + 1; bytes < RESPONSE_BYTES; sequence++) {
+        for (long sequence = after + 1; bytes < RESPONSE_BYTES && decisionBytes.take(asker, 0, nowMicros); sequence++) {
             Optional<ByteString> decision =
                     order.decision(sequence).map(decided -> MessageCodec.encode(decided, FormatVersion.NEWEST));
             if (decision.isEmpty()) {
@@ -65,6 +70,7 @@ final class BackupServer {
             }
             response.addDecisions(decision.get());
             bytes += decision.get().size();
+            var unused = decisionBytes.take(asker, decision.get().size(), nowMicros);
         }
     }
 

@@ -77,7 +77,7 @@ public final class BackupProvider implements Backups.Provider {
                 options.nonce().isEmpty() && options.authority().isEmpty(),
                 "expected options without a genesis and an authority: a recovered group gets a new genesis");
         Path folder = options.folder().get().path();
-        requireEmpty(folder);
+        requireNew(folder, from);
         StoredGroup stored = new StoredGroup(from, GroupFolder.recordAround(from), Optional.empty());
         if (stored.group().chain().newest().authority().isPresent()) {
             throw new IOException(
@@ -100,7 +100,7 @@ public final class BackupProvider implements Backups.Provider {
     @Override
     public Backups.Recovery recover(Path from, Backups.OldGroup known, Backups.NewGroup target, List<Mount> mounts)
             throws IOException {
-        requireEmpty(target.folder());
+        requireNew(target.folder(), from);
         StoredGroup stored = new StoredGroup(
                 from,
                 known.config().map(GroupRecord::of).or(() -> GroupFolder.recordAround(from)),
@@ -138,7 +138,11 @@ public final class BackupProvider implements Backups.Provider {
         return report(stored, old, genesis);
     }
 
-    private static void requireEmpty(Path folder) throws IOException {
+    private static void requireNew(Path folder, Path from) throws IOException {
+        if (folder.toAbsolutePath().normalize().startsWith(from.toAbsolutePath().normalize())) {
+            throw new IOException(
+                    folder + " lies in " + from + ", which a recovery only reads: choose a folder elsewhere");
+        }
         if (Files.exists(folder)) {
             try (Stream<Path> files = Files.list(folder)) {
                 if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
@@ -224,6 +228,10 @@ public final class BackupProvider implements Backups.Provider {
                     + ", but no certified decisions lead there. Clients may have been"
                     + " told that those batches were executed. Another replica's folder may reach further.");
         }
+        old.differingSequence()
+                .ifPresent(batch -> warnings.add("By batch " + batch
+                        + " the given services have answered differently than the old group's replicas say they did. Do not use the new group:"
+                        + " recover again with the old group's release, or from another folder."));
         long newest = stored.group().chain().newest().number();
         if (old.configuration() < newest) {
             warnings.add("The keys of configuration " + old.configuration()

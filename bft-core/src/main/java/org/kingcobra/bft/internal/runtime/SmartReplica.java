@@ -27,6 +27,7 @@ import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 
@@ -160,6 +161,10 @@ final class SmartReplica extends ReplicaShell {
             BackupResponse.Builder response = node.answerBackup(asker, request, ReplicaLoop.nowMicros());
             if (request.hasConfiguration()) {
                 GroupRecord.ServiceRecord.of(setup.mounts()).forEach(service -> response.addServices(service.encode()));
+                ReplicaMonitor.ChainHead last = monitor.lastHead();
+                response.setHead(HeadProto.newBuilder()
+                        .setSequence(last.sequence())
+                        .setChainHead(last.head().bytes()));
             }
             answer.complete(response.build());
         });

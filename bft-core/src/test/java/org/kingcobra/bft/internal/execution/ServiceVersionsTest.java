@@ -127,6 +127,13 @@ class ServiceVersionsTest {
     }
 
     @Test
+    void oneAnnouncerCannotGiveAVersionTheCollectionsOfTheNext() throws MalformedStateException {
+        announce(List.of(0, 1), NEW);
+        announce(3, NEW.withVersions(1, 1)).orThrow();
+        assertEquals(1, restored(OLD).services().get(0).versionInForce());
+    }
+
+    @Test
     void aVersionComesIntoForceWithTheBatchAfterTheLastVotersAnnouncement() {
         beginWithTheOldRelease();
         announce(List.of(0, 1, 3), NEW);

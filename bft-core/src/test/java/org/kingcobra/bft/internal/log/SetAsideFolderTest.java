@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,26 +40,46 @@ class SetAsideFolderTest {
         assertFalse(Files.exists(replica.resolve("snapshot")));
     }
 
+    private void setAsideTwoMore() throws IOException {
+        setAside(3);
+        setAside(4);
+    }
+
     @Test
-    void filesStayUntilACheckpointCoversTheirLastBatch() throws IOException {
+    void filesStayUntilACheckpointCoversThemAndTwoNewerOnes() throws IOException {
         setAside(7);
+        new SetAsideFolder(replica).discard(7);
+        assertEquals(List.of(first), SetAsideFolder.in(replica));
+
+        setAsideTwoMore();
         SetAsideFolder reopened = new SetAsideFolder(replica);
         reopened.discard(6);
-        assertEquals(List.of(first), SetAsideFolder.in(replica));
+        assertEquals(3, SetAsideFolder.in(replica).size());
         reopened.discard(7);
-        assertEquals(List.of(), SetAsideFolder.in(replica));
+        assertEquals(List.of(first.resolveSibling("2"), first.resolveSibling("3")), SetAsideFolder.in(replica));
+    }
+
+    @Test
+    void theOldestGoesFirstAlsoWhenNumbersGainADigit() throws IOException {
+        for (int time = 1; time <= 11; time++) {
+            setAside(time);
+            new SetAsideFolder(replica).discard(time);
+        }
+        assertEquals(List.of(first.resolveSibling("10"), first.resolveSibling("11")), SetAsideFolder.in(replica));
     }
 
     @Test
     void filesThatNoCheckpointReplacesStay() throws IOException {
         setAside(Long.MAX_VALUE);
+        setAsideTwoMore();
         new SetAsideFolder(replica).discard(Long.MAX_VALUE);
-        assertEquals(List.of(first), SetAsideFolder.in(replica));
+        assertTrue(SetAsideFolder.in(replica).contains(first));
     }
 
     @Test
     void filesStayIfTheOperatorRemovesTheirNote() throws IOException {
         setAside(7);
+        setAsideTwoMore();
         SetAsideFolder reopened = new SetAsideFolder(replica);
         Files.delete(first.resolve("why.txt"));
         reopened.discard(8);

@@ -30,6 +30,8 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
 
 /** Backups of groups on the network, and the groups that are founded on them. */
@@ -113,6 +115,37 @@ class BackupsIT {
                     ClientException.class,
                     () -> Clients.connect(group.config, ALICE, ClientOptions.DEFAULT.withTimeouts(500, 1_000)));
         }
+    }
+
+    /** Whoever holds a quorum of retired keys can sign a second chain. The operator's group.yaml tells which one is true. */
+    @Test
+    void aStateWithAnotherChainThanTheGroupFileIsRefused() throws Exception {
+        group.start(0, 1, 2, 3);
+        new GroupAuthority(group.client(LoopbackGroup.AUTHORITY))
+                .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1));
+        Path file = folder.resolve("backup");
+        Backups.take(group.config, BOB, file);
+        group.close();
+
+        ConfigurationChain root = ConfigurationChain.of(group.config.genesis());
+        ConfigurationChain.ChainLink link = ConfigurationChain.ChainLink.unsigned(
+                new Configuration(1, root.newest().seats(), Optional.of(Authority.of(ALICE.id()))));
+        GroupConfig known = new GroupConfig(
+                group.config.genesis(),
+                root.trusting(List.of(link)),
+                group.config.rules(),
+                group.config.addresses(),
+                group.config.clients(),
+                group.config.services(),
+                group.config.keyFolder(),
+                Optional.empty());
+        assertRefused(
+                "its configuration 1 is not the group's",
+                () -> Backups.recover(
+                        file,
+                        Backups.OldGroup.of(known, ALICE),
+                        new Backups.NewGroup(folder.resolve("new"), List.of(FreeAddresses.next())),
+                        Chronicle.MOUNT));
     }
 
     @Test

@@ -107,14 +107,12 @@ class EmbeddedBackupsTest {
     }
 
     @Test
-    void aRecoveryEndsBeforeAForgedBatchAndSaysSo() throws Exception {
-        Backups.Backup backup = backUp(1, 5);
+    void aForgedBatchIsRefusedAlthoughTheChecksumFits() throws Exception {
+        backUp(1, 5);
         forge("line 3");
-
-        Backups.Recovery recovery = recover(Chronicle.MOUNT);
-
-        assertTrue(recovery.sequence() < backup.sequence());
-        assertTrue(recovery.warnings().get(0).contains("up to " + backup.sequence()), recovery::toString);
+        assertTrue(String.valueOf(assertThrows(IOException.class, () -> recover(Chronicle.MOUNT))
+                        .getMessage())
+                .contains("the backup was altered"));
     }
 
     /** The sample was written once and is never renewed: every later release must recover it. */
@@ -126,6 +124,29 @@ class EmbeddedBackupsTest {
                 Client client = group.client(ALICE)) {
             assertEquals(3, append(client, "after the recovery"));
         }
+    }
+
+    @Test
+    void servicesThatAnswerDifferentlyGetAWarning() throws Exception {
+        Path old = folder.resolve("old");
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
+                Client client = group.client(ALICE)) {
+            client.execute("first");
+            client.execute("second");
+            Backups.take(group, file);
+        }
+        for (Path from : List.of(file, old)) {
+            GroupOptions options = GroupOptions.in(folder.resolve(from.getFileName() + "-new"));
+            List<String> warnings =
+                    Backups.recover(from, 1, options, answering("b")).warnings();
+            assertTrue(
+                    warnings.stream().anyMatch(warning -> warning.contains("answered differently")),
+                    from + ": " + warnings);
+        }
+    }
+
+    private static Mount answering(String answer) {
+        return new Mount(1, "echo", space -> (command, context) -> Reply.done(answer));
     }
 
     @Test

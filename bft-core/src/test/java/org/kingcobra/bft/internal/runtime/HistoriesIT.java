@@ -195,6 +195,7 @@ class HistoriesIT {
 
         group.start(0, 1, 3);
         write("true", 70);
-        await(() -> SetAsideFolder.in(group.folder(2)).isEmpty());
+        group.lines(2, 73);
+        assertEquals(1, SetAsideFolder.in(group.folder(2)).size());
     }
 }
