@@ -12,7 +12,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.state.ArchiveStore;
 
