@@ -44,6 +44,7 @@ final class FaultyLinks implements AutoCloseable {
     private final List<Identity> identities;
     private final OrderSettings settings;
     private final Supplier<Genesis> genesis;
+    private final Supplier<Digest> history;
     private final IntFunction<StateImage> states;
     private final Map<Integer, FaultySeat> seats = new ConcurrentHashMap<>();
     private final Map<Behaviour, Long> acted = new TreeMap<>();
@@ -61,9 +62,11 @@ final class FaultyLinks implements AutoCloseable {
             List<Identity> identities,
             EngineSettings engine,
             Supplier<Genesis> genesis,
+            Supplier<Digest> history,
             IntFunction<StateImage> states) {
         this.identities = identities;
         this.genesis = genesis;
+        this.history = history;
         this.states = states;
         long seed = System.nanoTime();
         random = RandomStream.named(seed, "faulty replicas");
@@ -224,7 +227,8 @@ final class FaultyLinks implements AutoCloseable {
         @Override
         public Membership membership() {
             return new Membership(
-                    group(), 0, identities.stream().map(Identity::id).toList(), Ed25519.fastest());
+                            group(), 0, identities.stream().map(Identity::id).toList(), Ed25519.fastest())
+                    .inHistory(history.get());
         }
 
         @Override

@@ -32,7 +32,11 @@ public final class FaultyReplicas implements AutoCloseable {
         List<Identity> identities =
                 Stream.generate(Identities::generate).limit(n).toList();
         links = new FaultyLinks(
-                identities, options.settings(), () -> group().genesis(), seat -> group().snapshot(seat));
+                identities,
+                options.settings(),
+                () -> group().genesis(),
+                () -> group().genesis().groupId(),
+                seat -> group().snapshot(seat));
         group = GroupLauncher.embedded(n, options.withGenesis(Identities.nonce(), identities), links::around, mounts);
     }
 

@@ -3,6 +3,7 @@ package org.kingcobra.sim.live;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
@@ -55,6 +57,8 @@ final class FaultyTlsGroup implements AutoCloseable {
                 keys,
                 EngineSettings.DEFAULT,
                 made::genesis,
+                Suppliers.memoize(() ->
+                        Clients.status(made, Duration.ofMinutes(1)).history().orElseThrow()),
                 seat -> server(seat).snapshot());
         tapped = faults.around(new BySender());
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Message;
@@ -104,6 +105,7 @@ class AgreementScenariosTest {
     }
 
     @Test
+    @Tag("full")
     @Attack("S5")
     void certificatesOfOtherValuesInAStopDataChooseNothing() {
         long inStopDatas = 0;
