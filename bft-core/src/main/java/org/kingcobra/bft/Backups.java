@@ -79,7 +79,7 @@ public final class Backups {
     }
 
     /**
-     * What the operator knows of a lost group, and holds of it.
+     * The operator's configuration and keys of a lost group.
      *
      * @param config its {@code group.yaml}, against which all signatures are verified. It is empty only for an embedded group
      * @param authority as many keys of its newest authority as its threshold asks for; none if it had no authority

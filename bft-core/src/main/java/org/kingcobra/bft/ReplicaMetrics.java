@@ -32,7 +32,7 @@ public interface ReplicaMetrics {
         BUSY,
         /** Its log has no room. It goes on by itself when there is some. */
         DISK_FULL,
-        /** So many voters are in another history that its own has no quorum. */
+        /** Its own history has no quorum, because too many voters are in another. */
         OTHER_HISTORY,
         /** Its state differs from that of a quorum. It fetches theirs. */
         DIVERGED,

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The words in a column's name, whatever its style: {@code Value_IN(ETH)} has the words "value in" and the currency ETH.
+ * The words in a column's name, in any style: {@code Value_IN(ETH)} has the words "value in" and the currency ETH.
  *
  * @param words in lower case, without the currency
  */

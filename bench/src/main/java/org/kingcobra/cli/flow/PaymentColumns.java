@@ -350,7 +350,7 @@ final class PaymentColumns {
         return plain.isEmpty() ? all : plain;
     }
 
-    /** Rows count 1 only if no other column could hold their amounts, in whatever form. */
+    /** Rows count 1 only if no other column could hold their amounts, in any form. */
     private boolean mayBeAmount(int column) {
         if (!table.isReadable(column)) {
             return true;

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** The options that say how the rows of a table become payments. */
 final class PaymentOptions {
-    /** What a negative amount from a payer to a payee means. */
+    /** The meaning of a negative amount from a payer to a payee. */
     enum Negative {
         REVERSE,
         ABSOLUTE,

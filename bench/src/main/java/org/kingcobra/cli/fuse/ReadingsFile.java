@@ -45,7 +45,7 @@ final class ReadingsFile {
     }
 
     /**
-     * What the user says about the file.
+     * The user's options for the file.
      *
      * @param missing words and numbers that stand for no reading
      * @param valid numbers that are readings, although they look like error codes

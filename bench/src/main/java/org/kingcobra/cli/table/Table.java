@@ -156,7 +156,7 @@ public final class Table implements Closeable {
         return format.header().column(given);
     }
 
-    /** The first cells of a column, whatever {@code --where} says. */
+    /** The first cells of a column, regardless of {@code --where}. */
     public List<String> sample(int column) {
         return samples.get(column);
     }
@@ -297,7 +297,7 @@ public final class Table implements Closeable {
         }
     }
 
-    /** What is special about the file's form, each part after a comma. It is empty for plain CSV. */
+    /** The special features of the file's form, each part after a comma. It is empty for plain CSV. */
     public String description() {
         return format.description();
     }

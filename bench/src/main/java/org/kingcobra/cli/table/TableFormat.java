@@ -32,6 +32,6 @@ interface TableFormat {
     /** How far the current scan has come, from 0 to 100. */
     int percentRead() throws IOException;
 
-    /** What is special about the format, each part after a comma. It is empty for plain CSV. */
+    /** The special features of the format, each part after a comma. It is empty for plain CSV. */
     String description();
 }

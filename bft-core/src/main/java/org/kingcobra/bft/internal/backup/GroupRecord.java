@@ -36,7 +36,7 @@ public record GroupRecord(
     /** The name of its file in a replica's folder. */
     public static final String FILE = "group";
 
-    /** What a tool needs to mount a service again. */
+    /** The data that a tool needs to mount a service again. */
     public record ServiceRecord(int tag, String name, ByteString configuration) {
         public static List<ServiceRecord> of(List<Mount> mounts) {
             return mounts.stream()
@@ -72,7 +72,7 @@ public record GroupRecord(
         return new GroupRecord(genesis, known, rules, mounted, settings);
     }
 
-    /** What a {@code group.yaml} says. It does not name the services. */
+    /** The record of a {@code group.yaml}, which does not name the services. */
     public static GroupRecord of(GroupConfig config) {
         return new GroupRecord(config.genesis(), config.chain(), config.rules(), List.of(), config.services());
     }

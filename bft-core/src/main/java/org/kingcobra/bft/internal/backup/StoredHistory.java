@@ -52,7 +52,7 @@ record StoredHistory(
     record Extent(long checkpoint, long decided, long voted, List<Certificate> certificates) {}
 
     /**
-     * What a replay needs.
+     * The input of a replay.
      *
      * @param snapshot empty for the genesis, and also if it is lost
      * @param heads the chain heads that replicas had after some batches. Nothing certifies them

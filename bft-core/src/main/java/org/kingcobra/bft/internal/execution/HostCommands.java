@@ -87,7 +87,7 @@ public final class HostCommands {
         return HostCommand.newBuilder().setEndorse(signature).build().toByteString();
     }
 
-    /** What a replica submits to announce the services that its code can run (rule 19). */
+    /** The command with which a replica announces the services that its code can run (rule 19). */
     static ByteString announce(List<ServiceRange> services) {
         return HostCommand.newBuilder()
                 .setAnnounce(ServiceRange.encodeAll(services))

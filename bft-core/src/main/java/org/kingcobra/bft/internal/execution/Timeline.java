@@ -16,7 +16,7 @@ import org.kingcobra.bft.state.StateSpace;
 /**
  * The last starts of each replica, as replicated state. A history forks only where replicas start from old copies of their
  * folders, and each of them then orders a start that the other branch lacks. So two states of one history show whether one
- * continues the other, whatever the services have computed. PostgreSQL's timelines serve the same purpose.
+ * continues the other, regardless of the services' results. PostgreSQL's timelines serve the same purpose.
  */
 final class Timeline {
     /** Its name in the host's space. */

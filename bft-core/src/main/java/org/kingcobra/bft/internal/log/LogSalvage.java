@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.order.LogRecordCodec;
 import org.kingcobra.bft.internal.order.MessageCodec;
 
 /**
- * Reads all that is left of a log, whatever was lost around it. Unlike {@link Recovery} it does not judge whether votes are
+ * Reads all that is left of a log, also after damaged parts. Unlike {@link Recovery} it does not judge whether votes are
  * missing, so only certificates make its results credible. It changes no file.
  */
 public final class LogSalvage {

@@ -31,7 +31,7 @@ public final class SetAsideFolder {
     public static final String NAME = "set-aside";
 
     /**
-     * So many of the subfolders that a checkpoint covers stay all the same. The checkpoint may be of a fork from old copies of
+     * The number of subfolders that stay although a checkpoint covers them. The checkpoint may be of a fork from old copies of
      * folders, and damaged files cannot show that. They may then be the only ones with the true batches.
      */
     static final int COVERED_KEPT = 2;

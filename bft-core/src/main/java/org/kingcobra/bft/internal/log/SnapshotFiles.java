@@ -309,7 +309,7 @@ final class SnapshotFiles {
                 .filter(header -> header.getOwner().equals(owner));
     }
 
-    /** What a snapshot's file begins with, if that is intact. It may be of any owner. */
+    /** The header of a snapshot's file, if that is intact. It may be of any owner. */
     static Optional<SnapshotProto> header(Storage storage, long sequence) {
         return Frame.at(storage.read(name(sequence)), 0, Frame.OPENING).flatMap(SnapshotFiles::header);
     }

@@ -148,7 +148,7 @@ public final class Connection {
         return isRefused;
     }
 
-    /** Whether a key that is no operator's has dialed in to ask for the status. Anybody may, whatever the client policy says. */
+    /** Whether a key that is no operator's has dialed in to ask for the status. Anybody may, under any client policy. */
     boolean isMonitor() {
         return isMonitor;
     }

@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.Identity;
 
 /** Who orders, by seat, and how their signatures are told from others'. */
 public final class Membership {
-    /** What votes cover while the replicas agree on a history. Each first start uses it, so such votes are no evidence. */
+    /** The id that votes cover while the replicas agree on a history. Each first start uses it, so such votes are no evidence. */
     public static final Digest FOUNDING = Digest.ZERO;
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra order 1");

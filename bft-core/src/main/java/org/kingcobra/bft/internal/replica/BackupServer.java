@@ -20,10 +20,10 @@ final class BackupServer {
 
     private static final int QUESTIONS_MAX = 64;
 
-    /** Each asker gets so many responses in a second, whatever they hold. */
+    /** The most responses of any kind that one asker gets in a second. */
     private static final int RESPONSES_PER_SECOND = 256;
 
-    /** Each asker gets so many bytes of decisions in a quarter of a second. {@code SnapshotServer} limits the other pieces. */
+    /** The most bytes of decisions that one asker gets in a quarter of a second. {@code SnapshotServer} limits the other pieces. */
     private static final int DECISION_BYTES_PER_PERIOD = 4 << 20;
 
     private final OrderingReplica order;

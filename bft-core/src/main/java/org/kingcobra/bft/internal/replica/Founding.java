@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.Identity;
  * first start tolerates f faulty replicas, as everything after it does. It is pure, and for one thread at a time.
  */
 public final class Founding {
-    /** What the founding does to the world. */
+    /** The effects of the founding. */
     public interface Io {
         /** To one other replica; may get lost. */
         void send(int to, Message message);

@@ -36,7 +36,7 @@ final class HistoryWatch implements Founding.Io {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
 
     /**
-     * What a peer has last announced.
+     * A peer's last announcement.
      *
      * @param history empty while it has none
      * @param proof only a valid one, of that history
@@ -67,7 +67,7 @@ final class HistoryWatch implements Founding.Io {
         tokens.put(member.seat(), boots.token());
     }
 
-    /** What this replica announces. */
+    /** This replica's announcement. */
     LinkHistory.Builder announcement() {
         LinkHistory.Builder own = LinkHistory.newBuilder();
         boots.history().ifPresent(history -> own.setHistory(history.bytes()));

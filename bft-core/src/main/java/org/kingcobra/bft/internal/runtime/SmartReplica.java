@@ -145,7 +145,7 @@ final class SmartReplica extends ReplicaShell {
         setup.disk().distrust(reason);
     }
 
-    /** What describes the group in this replica's folder and in a backup. */
+    /** The description of the group in this replica's folder and in a backup. */
     GroupRecord record(ConfigurationChain chain) {
         return setup.group().with(chain, GroupRecord.ServiceRecord.of(setup.mounts()));
     }

@@ -117,7 +117,7 @@ class BackupsIT {
         }
     }
 
-    /** Whoever holds a quorum of retired keys can sign a second chain. The operator's group.yaml tells which one is true. */
+    /** A quorum of retired keys can sign a second chain. The operator's group.yaml tells which one is true. */
     @Test
     void aStateWithAnotherChainThanTheGroupFileIsRefused() throws Exception {
         group.start(0, 1, 2, 3);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What accidents do to folders, and what tests look at afterwards. */
+/** Copies, replaces, deletes and lists folders for tests of accidents. */
 final class Folders {
     private Folders() {}
 
