@@ -69,7 +69,7 @@ public final class HostCommands {
                 .toByteString();
     }
 
-    /** The command by which a replica marks a start in the {@link Timeline}. The nonce is drawn for each run. */
+    /** The command by which a replica marks a start in the {@link ReplicaStarts}. The nonce is drawn for each run. */
     public static ByteString started(long nonce) {
         return HostCommand.newBuilder().setStarted(nonce).build().toByteString();
     }
@@ -204,7 +204,7 @@ public final class HostCommands {
         if (seat < 0) {
             return Reply.refused(HostStatus.NOT_A_REPLICA);
         }
-        state.timeline.add(seat, command.sequence(), nonce);
+        state.starts.add(seat, command.sequence(), nonce);
         return Reply.DONE;
     }
 

@@ -37,7 +37,7 @@ final class HostState {
     final PermittedClients permitted;
     final Approvals approvals;
     final ServiceVersions versions;
-    final Timeline timeline;
+    final ReplicaStarts starts;
 
     HostState(Genesis genesis, Journal journal, HostRules rules) {
         space = new StateSpace(NAME, journal);
@@ -52,13 +52,13 @@ final class HostState {
         permitted = new PermittedClients(governed, configurations);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
-        timeline = new Timeline(space);
+        starts = new ReplicaStarts(space);
         space.add(ArchiveListing.NAME, new ArchiveListing(journal));
         space.enter(
                 Mount.FIRST_VERSION,
                 Sets.difference(
                         ImmutableSet.copyOf(space.seal()),
-                        Sets.union(ServiceVersions.COLLECTIONS, ImmutableSet.of(Timeline.COLLECTION))));
+                        Sets.union(ServiceVersions.COLLECTIONS, ImmutableSet.of(ReplicaStarts.COLLECTION))));
     }
 
     /**

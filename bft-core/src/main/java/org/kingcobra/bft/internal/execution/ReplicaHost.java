@@ -427,7 +427,7 @@ public final class ReplicaHost {
 
     /** A batch that the two hosts have both executed, and that was another one for each; empty if none is known. */
     public OptionalLong fork(ReplicaHost other) {
-        return parts.state.timeline.fork(other.parts.state.timeline, Math.min(sequence, other.sequence));
+        return parts.state.starts.fork(other.parts.state.starts, Math.min(sequence, other.sequence));
     }
 
     /** What a batch is executed with. */

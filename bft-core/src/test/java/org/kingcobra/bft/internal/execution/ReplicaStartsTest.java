@@ -8,15 +8,15 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
-class TimelineTest {
-    private static Timeline timeline() {
-        return new Timeline(new StateSpace("host", new Journal()));
+class ReplicaStartsTest {
+    private static ReplicaStarts starts() {
+        return new ReplicaStarts(new StateSpace("host", new Journal()));
     }
 
     @Test
     void aLaterStateOfTheSameBranchIsNoFork() {
-        Timeline own = timeline();
-        Timeline later = timeline();
+        ReplicaStarts own = starts();
+        ReplicaStarts later = starts();
         own.add(0, 3, 7);
         later.add(0, 3, 7);
         later.add(1, 101, 8);
@@ -26,8 +26,8 @@ class TimelineTest {
 
     @Test
     void aStartThatOnlyOneSideHasExecutedIsAFork() {
-        Timeline own = timeline();
-        Timeline other = timeline();
+        ReplicaStarts own = starts();
+        ReplicaStarts other = starts();
         other.add(1, 100, 8);
 
         assertEquals(OptionalLong.of(100), own.fork(other, 100));
@@ -36,13 +36,13 @@ class TimelineTest {
 
     @Test
     void aReplicaThatFloodsItsListCausesNoFalseAlarmAndHidesNoOtherStart() {
-        Timeline own = timeline();
-        Timeline flooded = timeline();
-        for (int nonce = 0; nonce < 2 * Timeline.STARTS_KEPT; nonce++) {
+        ReplicaStarts own = starts();
+        ReplicaStarts flooded = starts();
+        for (int nonce = 0; nonce < 2 * ReplicaStarts.STARTS_KEPT; nonce++) {
             own.add(3, 5, nonce);
             flooded.add(3, 5, nonce);
         }
-        IntStream.range(0, Timeline.STARTS_KEPT / 2).forEach(nonce -> flooded.add(3, 60, nonce));
+        IntStream.range(0, ReplicaStarts.STARTS_KEPT / 2).forEach(nonce -> flooded.add(3, 60, nonce));
         assertEquals(OptionalLong.empty(), own.fork(flooded, 50));
 
         flooded.add(1, 40, 9);

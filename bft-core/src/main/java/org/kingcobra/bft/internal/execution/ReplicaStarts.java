@@ -18,7 +18,7 @@ import org.kingcobra.bft.state.StateSpace;
  * folders, and each of them then orders a start that the other branch lacks. So two states of one history show whether one
  * continues the other, regardless of the services' results. PostgreSQL's timelines serve the same purpose.
  */
-final class Timeline {
+final class ReplicaStarts {
     /** Its name in the host's space. */
     static final String COLLECTION = "starts";
 
@@ -29,9 +29,11 @@ final class Timeline {
 
     private final ReplicatedMap<Long, List<Start>> starts;
 
-    Timeline(StateSpace space) {
+    ReplicaStarts(StateSpace space) {
         starts = space.map(
-                COLLECTION, Codec.LONG, Codec.message(StartsState.parser(), Timeline::encode, Timeline::decode));
+                COLLECTION,
+                Codec.LONG,
+                Codec.message(StartsState.parser(), ReplicaStarts::encode, ReplicaStarts::decode));
     }
 
     void add(int replica, long sequence, long nonce) {
@@ -45,13 +47,13 @@ final class Timeline {
     }
 
     /** The first batch with a start that only one of the two knows, although both have executed it. */
-    OptionalLong fork(Timeline other, long executedByBoth) {
+    OptionalLong fork(ReplicaStarts other, long executedByBoth) {
         return LongStream.concat(unknownTo(other), other.unknownTo(this))
                 .filter(sequence -> sequence <= executedByBoth)
                 .min();
     }
 
-    private LongStream unknownTo(Timeline other) {
+    private LongStream unknownTo(ReplicaStarts other) {
         return starts.view().entrySet().stream()
                 .flatMap(replica -> replica.getValue().stream().filter(start -> other.lacks(replica.getKey(), start)))
                 .mapToLong(Start::sequence);
