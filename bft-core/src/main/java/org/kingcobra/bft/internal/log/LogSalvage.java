@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.LogRecord;
@@ -105,10 +106,24 @@ public final class LogSalvage {
 
     /** The highest batch that an owner's snapshots and records are about. */
     public long highestSequence(ByteString owner) {
+        return highestSequence(owner, any -> true);
+    }
+
+    /** As {@link #highestSequence(ByteString)}, without the batches for which it has only cast a WRITE. */
+    public long highestAccepted(ByteString owner) {
+        return highestSequence(owner, LogSalvage::isBeyondWrite);
+    }
+
+    /** A WRITE does not show that the ACCEPT of its batch was logged too. */
+    public static boolean isBeyondWrite(LogRecord entry) {
+        return !(entry instanceof LogRecord.Wrote);
+    }
+
+    private long highestSequence(ByteString owner, Predicate<LogRecord> counts) {
         long[] last = {
             checkpoints(owner).stream().mapToLong(Certificate::sequence).max().orElse(0)
         };
-        forEachRecord(owner, entry -> last[0] = Math.max(last[0], sequenceOf(entry)));
+        forEachRecord(owner, entry -> last[0] = Math.max(last[0], counts.test(entry) ? sequenceOf(entry) : 0));
         return last[0];
     }
 

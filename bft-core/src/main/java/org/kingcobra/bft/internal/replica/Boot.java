@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.replica;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
@@ -133,11 +134,16 @@ public record Boot(
 
     /** The highest sequence that it has executed or voted for, as far as its storage knows. */
     public long highestSequence() {
-        long highest = host.sequence();
-        for (LogRecord entry : incarnation.records()) {
-            highest = Math.max(highest, LogSalvage.sequenceOf(entry));
-        }
-        return highest;
+        return highest(incarnation.records().stream());
+    }
+
+    /** As {@link #highestSequence}, without the batches for which it has only cast a WRITE. */
+    long highestAccepted() {
+        return highest(incarnation.records().stream().filter(LogSalvage::isBeyondWrite));
+    }
+
+    private long highest(Stream<LogRecord> records) {
+        return records.mapToLong(LogSalvage::sequenceOf).reduce(host.sequence(), Math::max);
     }
 
     private static Boot begin(

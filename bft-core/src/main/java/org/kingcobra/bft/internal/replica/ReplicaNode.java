@@ -46,6 +46,9 @@ public final class ReplicaNode {
     /** The highest sequence in its log at the start. */
     private final long lastLogged;
 
+    /** The same, without the sequences for which it had only cast a WRITE. */
+    private final long lastLoggedAccept;
+
     /** The latest change of each link, while the disk is full. */
     private final TreeMap<Integer, Event> linkChanges = new TreeMap<>();
 
@@ -59,6 +62,7 @@ public final class ReplicaNode {
         log = start.log();
         barrier = start.barrier();
         lastLogged = start.highestSequence();
+        lastLoggedAccept = start.highestAccepted();
         isLaterIncarnation = !start.incarnation().nonce().equals(Digest.ZERO);
         clock = new AwakeClock(parts.order().leaderTimeoutMicros() / 8);
         stage = new ExecutionStage(parts, around, start, clock, events);
@@ -244,7 +248,8 @@ public final class ReplicaNode {
      */
     public boolean hasForgotten(Certificate certificate) {
         boolean isDecision = certificate.kind() == SignedKind.ACCEPT;
-        boolean isUnknown = certificate.sequence() > Math.max(lastLogged, order.lastAccepted());
+        boolean isUnknown =
+                certificate.sequence() > Math.max(isDecision ? lastLoggedAccept : lastLogged, order.lastAccepted());
         boolean isContradicted = isDecision
                 && order.decision(certificate.sequence())
                         .filter(own -> !own.certificate().digest().equals(certificate.digest()))

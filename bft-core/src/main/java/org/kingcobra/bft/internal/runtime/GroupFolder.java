@@ -38,6 +38,7 @@ import org.kingcobra.bft.internal.log.LogSalvage;
 import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -103,6 +104,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     Map<Integer, String> checkVotes(Durability durability) {
         Map<Integer, String> lost = new TreeMap<>();
         Map<Integer, Long> logged = new TreeMap<>();
+        Map<Integer, Long> accepted = new TreeMap<>();
         Map<Integer, Certificate> signed = new TreeMap<>();
         for (int seat = 0; seat < genesis.size().n(); seat++) {
             int id = seat;
@@ -111,6 +113,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                 Boot.reasonForAmnesia(own, owner, durability).ifPresent(reason -> lost.put(id, reason));
                 LogSalvage log = new LogSalvage(own);
                 logged.put(id, log.highestSequence(owner));
+                accepted.put(id, log.highestAccepted(owner));
                 log.addNewestBySigner(owner, signed);
             } catch (IOException e) {
                 throw new GroupStartException(String.valueOf(e.getMessage()), e);
@@ -118,7 +121,8 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         }
         Map<Integer, String> outdated = new TreeMap<>();
         signed.forEach((id, certificate) -> {
-            if (!lost.containsKey(id) && certificate.sequence() > logged.getOrDefault(id, Long.MAX_VALUE)) {
+            Map<Integer, Long> known = certificate.kind() == SignedKind.ACCEPT ? accepted : logged;
+            if (!lost.containsKey(id) && certificate.sequence() > known.getOrDefault(id, Long.MAX_VALUE)) {
                 outdated.put(id, ReplicaDisk.forgotten(certificate));
             }
         });
