@@ -114,7 +114,13 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                 LogSalvage log = new LogSalvage(own);
                 logged.put(id, log.highestSequence(owner));
                 accepted.put(id, log.highestAccepted(owner));
-                log.addNewestBySigner(owner, signed);
+                for (ByteString found : log.owners()) { // A swapped folder holds the group's certificates too.
+                    if (LogOwner.decode(found)
+                            .filter(named -> named.group().equals(genesis.groupId()))
+                            .isPresent()) {
+                        log.addNewestBySigner(found, signed);
+                    }
+                }
             } catch (IOException e) {
                 throw new GroupStartException(String.valueOf(e.getMessage()), e);
             }
