@@ -10,6 +10,7 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 /**
  * Runs every property with the share of its tries that the build asks for: a tenth in the first tier. The tests of each
  * module are compiled with this class. A property with a fixed seed keeps its tries, because it expects a certain sample.
+ * So does one with its own discard ratio, because a small sample may hold too few cases that meet its assumption.
  */
 public final class ShareOfTries implements AroundPropertyHook {
     private static final int PERCENT = Integer.getInteger("kingcobra.tries.percent", 100);
@@ -23,9 +24,12 @@ public final class ShareOfTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
         PropertyAttributes attributes = context.attributes();
-        if (PERCENT != 100 && attributes.seed().isEmpty()) {
+        boolean keepsTries = attributes.seed().isPresent();
+        keepsTries |= attributes.maxDiscardRatio().isPresent();
+        if (PERCENT != 100 && !keepsTries) {
             int tries = attributes.tries().orElse(JQWIK_DEFAULT_TRIES);
             attributes.setTries(Math.max(1, tries * PERCENT / 100));
+            attributes.setMaxDiscardRatio(tries); // The second tier judges the ratio, on a sample that is large enough.
         }
         return property.execute();
     }
