@@ -649,6 +649,10 @@
                             <include>src/main/java/**/*.java</include>
                             <include>src/test/java/**/*.java</include>
                         </includes>
+                        <excludes>
+                            <!-- README shows this file, with one record a line -->
+                            <exclude>src/main/java/org/kingcobra/shop/Inventory.java</exclude>
+                        </excludes>
                         <palantirJavaFormat>
                             <version>${palantir.version}</version>
                         </palantirJavaFormat>

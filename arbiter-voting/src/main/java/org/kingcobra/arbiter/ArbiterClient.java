@@ -124,7 +124,8 @@ public final class ArbiterClient {
 
     private <T> CompletableFuture<Optional<T>> read(ByteString payload, Status none, Codec<T> codec) {
         return submit(payload)
-                .thenApply(reply -> reply.is(none) ? Optional.empty() : Optional.of(decode(codec, result(reply))));
+                .thenApply(reply ->
+                        reply.status() == none.code() ? Optional.empty() : Optional.of(decode(codec, result(reply))));
     }
 
     /** What a question was answered, where the arbiters themselves refuse nothing. */

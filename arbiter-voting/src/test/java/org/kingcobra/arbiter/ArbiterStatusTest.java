@@ -45,11 +45,11 @@ import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** One refusal of each kind; where two apply, the earlier status answers. */
 class ArbiterStatusTest {

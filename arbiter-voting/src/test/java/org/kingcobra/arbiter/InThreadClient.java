@@ -11,10 +11,10 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Clients of one replica in the calling thread; what is published reaches those who subscribed when {@link Wire#deliver} is called. */
 record InThreadClient(Wire wire, Identity identity) implements Client {

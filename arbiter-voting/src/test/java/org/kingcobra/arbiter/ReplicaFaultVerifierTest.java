@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.EvidenceVerifier.Conclusion;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.MerkleTree;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
@@ -25,6 +24,7 @@ import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class ReplicaFaultVerifierTest {
     private static final List<Identity> REPLICAS = IntStream.range(0, 5)

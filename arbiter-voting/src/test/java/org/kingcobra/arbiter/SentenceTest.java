@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.ArbiterClient.Sentence;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A refusal of service has a term, and the authority can lift it. */
 class SentenceTest {

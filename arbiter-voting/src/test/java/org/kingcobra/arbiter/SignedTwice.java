@@ -9,10 +9,10 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.internal.wire.MapEntry;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A kind of proof for tests, with real signatures: two operations under one number. */
 final class SignedTwice implements EvidenceVerifier {

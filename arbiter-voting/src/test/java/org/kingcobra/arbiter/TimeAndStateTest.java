@@ -19,9 +19,9 @@ import org.kingcobra.arbiter.tally.Judgement.Reason;
 import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Deadlines, silence, undoing, snapshots. */
 class TimeAndStateTest {

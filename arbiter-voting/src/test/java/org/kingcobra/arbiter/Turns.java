@@ -7,7 +7,6 @@ import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.ClientId;
 
 /** A command without a host, for parts of the service that need none. */
@@ -22,7 +21,7 @@ final class Turns {
 
     private static final class NoContext implements Context {
         @Override
-        public <S extends Service> S service(Class<S> type) {
+        public <S> S service(Class<S> type) {
             throw new AssertionError("nothing is mounted below");
         }
 

@@ -9,9 +9,9 @@ import org.kingcobra.arbiter.ArbiterRules.Windows;
 import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A small world: an authority, arbiters, and people who accuse each other. */
 final class Village {

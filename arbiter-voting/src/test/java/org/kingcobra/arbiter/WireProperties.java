@@ -13,10 +13,10 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.arbiter.wire.ArbiterCommand;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Whatever the bytes, the service answers and does not throw; what is encoded decodes to itself. */
 class WireProperties {

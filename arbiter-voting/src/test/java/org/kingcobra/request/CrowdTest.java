@@ -21,8 +21,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.request.RequestService.RequestExpired;
 
 /** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */

@@ -12,10 +12,10 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A client of the one replica in this thread: every operation is executed at once. */
 final class HarnessClient implements Client {

@@ -17,8 +17,8 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 
 /** Each refusal once, and where two apply, that the one of higher precedence is answered. A refusal leaves no trace. */

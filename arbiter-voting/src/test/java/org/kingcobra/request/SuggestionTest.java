@@ -9,7 +9,7 @@ import static org.kingcobra.request.MarketBench.done;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class SuggestionTest {
     private final MarketBench bench = MarketBench.empty();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.request.TopicClient.MessagePage;
 
 class TopicTest {

@@ -1,6 +1,10 @@
 package org.kingcobra.bft;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
+import java.util.function.Function;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
 
 /**
  * A service's reply with a typed value, as the clients of services return it.
@@ -23,6 +27,33 @@ public record Answer<T>(Status status, Optional<T> value, String explanation) {
         return new Answer<>(status, Optional.empty(), explanation);
     }
 
+    /**
+     * The typed form of a reply.
+     *
+     * @throws IllegalStateException if the codec cannot read the result: this program's types do not match the service's
+     */
+    public static <T> Answer<T> of(Reply reply, RecordCodec<T> codec) {
+        return reply.isDone()
+                ? done(decode(reply.result(), codec))
+                : refused(Statuses.of(reply), Statuses.explanationOf(reply));
+    }
+
+    static <T> T decode(ByteString bytes, RecordCodec<T> codec) {
+        try {
+            return codec.decodeAnswer(bytes);
+        } catch (MalformedStateException e) {
+            throw new IllegalStateException(
+                    "the group has sent a " + codec.name() + " that this program cannot read (" + e.getMessage()
+                            + "): build it with the service's current types",
+                    e);
+        }
+    }
+
+    /** This answer with a converted value, if it has one. */
+    public <U> Answer<U> map(Function<? super T, ? extends U> conversion) {
+        return new Answer<>(status, value.map(conversion), explanation);
+    }
+
     /** This answer with another value, if it has one. */
     public <U> Answer<U> with(U other) {
         return new Answer<>(status, value.map(unused -> other), explanation);
@@ -32,17 +63,17 @@ public record Answer<T>(Status status, Optional<T> value, String explanation) {
         return value.isPresent();
     }
 
-    public boolean is(Status expected) {
-        return status.code() == expected.code();
+    /** Whether the answer has this status, or was refused for this reason. */
+    public boolean is(Enum<?> expected) {
+        return Statuses.matches(status, expected);
     }
 
     /**
      * The value of an answer that is done.
      *
-     * @throws IllegalStateException naming the status of one that is not
+     * @throws RefusedException with the status of one that is not
      */
     public T orThrow() {
-        return value.orElseThrow(() -> new IllegalStateException(
-                "expected a value, got " + status.name() + (explanation.isEmpty() ? "" : ": " + explanation)));
+        return value.orElseThrow(() -> new RefusedException(status, explanation, /* hasStack= */ true));
     }
 }

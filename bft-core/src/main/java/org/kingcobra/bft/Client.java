@@ -1,12 +1,16 @@
 package org.kingcobra.bft;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * One identity's access to a group. Each operation executes exactly once; operations that travel in one envelope execute in the
@@ -18,6 +22,49 @@ public interface Client extends AutoCloseable {
 
     /** The group's id, {@link Genesis#groupId()}. A group in memory has a new one each time it starts. */
     Digest groupId();
+
+    /**
+     * Sends a command or query to the typed service that handles it, and waits for the answer.
+     *
+     * @throws RefusedException if it was refused; {@link RefusedException#is} compares the reason
+     * @throws ClientException as {@link #execute(int, ByteString)} does
+     * @throws IllegalArgumentException if the request cannot be encoded
+     */
+    default <R> R call(Request<R> request) {
+        ByteString payload = NamedRequest.payloadOf(request);
+        Reply reply =
+                request instanceof Query<R> ? read(NamedRequest.TAG, payload) : execute(NamedRequest.TAG, payload);
+        return NamedRequest.answer(request, reply).orThrow();
+    }
+
+    /** As {@link #call(Request)}, for a command that is a generated protobuf message. */
+    default <R> R call(Message command, Class<R> answer) {
+        return Answer.of(execute(NamedRequest.TAG, NamedRequest.payloadOf(command)), RecordCodec.of(answer))
+                .orThrow();
+    }
+
+    /**
+     * As {@link #call(Request)}, without waiting. A refusal is an {@link Answer} too. The future completes as that of
+     * {@link #submit(int, ByteString)} does.
+     */
+    default <R> CompletableFuture<Answer<R>> submit(Request<R> request) {
+        ByteString payload = NamedRequest.payloadOf(request);
+        return (request instanceof Query<R> ? submitRead(NamedRequest.TAG, payload) : submit(NamedRequest.TAG, payload))
+                .thenApply(reply -> NamedRequest.answer(request, reply));
+    }
+
+    /** Subscribes to the events of a type that typed services publish without a subject, as {@link #subscribe} does. */
+    default <E> Subscription on(Class<E> type, Consumer<? super E> listener) {
+        return on(type, "", listener);
+    }
+
+    /** As {@link #on(Class, Consumer)}, for the events that are published about one subject. */
+    default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
+        checkArgument(!type.isInterface(), "expected the class of an event, got the interface %s", type.getName());
+        RecordCodec<E> codec = RecordCodec.of(type);
+        return subscribe(
+                NamedRequest.topic(type, subject), event -> listener.accept(Answer.decode(event.payload(), codec)));
+    }
 
     /**
      * Submits an operation. Operations submitted close together travel in one signed envelope. Returns at once, unless unanswered

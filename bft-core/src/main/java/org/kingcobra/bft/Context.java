@@ -2,13 +2,18 @@ package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 
 /** What a service may do beside changing its own state while it executes a command. */
 public interface Context {
-    /** A service mounted below the caller, by its class; its public methods change state within the same command. */
-    <S extends Service> S service(Class<S> type);
+    /**
+     * A service by its class: one that is mounted below the caller, or any typed one. Its public methods change state within
+     * the same command.
+     */
+    <S> S service(Class<S> type);
 
     /**
      * What a client has at stake, in the unit of the first service below the caller that is a {@link StakeRegistry}; 0 if none is. Where
@@ -19,10 +24,11 @@ public interface Context {
     }
 
     /**
-     * Executes a payload in the service with this tag, mounted below the caller, as a command of the same client.
-     * If the reply is not effective, the caller must refuse too: only that undoes what the service has changed.
+     * Executes a payload as a command of the same client, in the service with this tag, which is mounted below the caller.
+     * With {@link NamedRequest#TAG} it reaches any typed service. If the reply is not effective, or the service throws, its
+     * changes and events are undone.
      *
-     * @return {@link HostStatus#UNKNOWN_SERVICE} if no such service is mounted below the caller
+     * @return {@link HostStatus#UNKNOWN_SERVICE} or {@link HostStatus#UNKNOWN_REQUEST} if there is no such service
      */
     default Reply forward(int service, ByteString payload) {
         return Reply.refused(HostStatus.UNKNOWN_SERVICE);
@@ -35,6 +41,20 @@ public interface Context {
 
     /** Notifies services mounted above, in mount order, before the command ends. */
     void emit(DomainEvent event);
+
+    /** Passes an event to the listeners of all typed services, before the command ends. */
+    default void broadcast(Object event) {}
+
+    /**
+     * For {@link Service#onTime}: runs a step that stands or falls by itself, with the work that one client may ask of a batch.
+     * An exception or too much work is logged, and becomes the reply {@link HostStatus#SERVICE_FAILED}.
+     *
+     * @param cause the step and its calls run as this command
+     * @param description names the step in the log
+     */
+    default Reply attempt(Ordered cause, Supplier<String> description, Function<Context, Reply> step) {
+        return step.apply(this);
+    }
 
     /** Pushes to the subscribers of a topic once the command has taken effect. */
     void publish(String topic, ByteString payload);

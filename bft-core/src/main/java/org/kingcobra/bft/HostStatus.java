@@ -56,7 +56,13 @@ public enum HostStatus implements Status {
     /** The approval was recorded. The command takes effect when more keys of the authority send it; the result says how many. */
     APPROVAL_RECORDED(30),
     /** The authority's command names another configuration than the newest; the result says which that is. */
-    CONFIGURATION_CHANGED(31);
+    CONFIGURATION_CHANGED(31),
+    /** A service refused under a name of its own. The result is that name, and perhaps ": " and an explanation. */
+    REFUSED(40),
+    /** No service in force has a command or query of this name. A new one is unknown until its version is in force. */
+    UNKNOWN_REQUEST(41),
+    /** The client would hold more of a typed service's capacity than would be left for all others. */
+    STORAGE_QUOTA_EXHAUSTED(42);
 
     private final int code;
 

@@ -37,6 +37,7 @@ public record Mount(
 
     public Mount {
         checkArgument(tag >= FIRST_TAG, "expected a tag of at least %s for %s, got %s", FIRST_TAG, name, tag);
+        checkArgument(tag != NamedRequest.TAG, "expected another tag for %s than that of named requests", name);
         checkArgument(name.matches("[a-z][a-z0-9-]*"), "expected a lower-case name, got '%s'", name);
         checkArgument(
                 oldestVersion >= FIRST_VERSION && newestVersion >= oldestVersion,
@@ -65,6 +66,11 @@ public record Mount(
      */
     public Mount withVersions(int oldest, int newest) {
         return new Mount(tag, name, factory, configuration, oldest, newest);
+    }
+
+    /** The same service with a recorded configuration. Replicas whose configurations differ do not run together. */
+    public Mount withConfiguration(ByteString recorded) {
+        return new Mount(tag, name, factory, recorded, oldestVersion, newestVersion);
     }
 
     /** A state machine as a group's only service. */

@@ -18,6 +18,12 @@ public record Ordered(
         return operation.client();
     }
 
+    /** The same place in the order, for what a service does there on behalf of a client, such as firing its timer. */
+    public Ordered as(ClientId client) {
+        return new Ordered(
+                sequence, index, new OperationId(client, operation.number()), payload, agreedTimeMicros, origin);
+    }
+
     /**
      * Proof of who asked for a command: the envelope as its client signed it and the place of the operation in it. Anybody can
      * check the bytes offline, so they are evidence.

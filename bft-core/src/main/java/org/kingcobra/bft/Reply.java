@@ -60,8 +60,11 @@ public record Reply(boolean effective, int status, ByteString result) {
         return refused(HostStatus.MALFORMED_COMMAND, expected);
     }
 
-    public boolean is(Status expected) {
-        return status == expected.code();
+    /** Whether the reply has this status, or this reason of a typed service. */
+    public boolean is(Enum<?> expected) {
+        return expected instanceof Status coded
+                ? status == coded.code()
+                : Statuses.matches(Statuses.of(this), expected);
     }
 
     public boolean isDone() {
@@ -94,8 +97,8 @@ public record Reply(boolean effective, int status, ByteString result) {
     public String toString() {
         String effect = effective ? "with effect" : "without effect";
         boolean isText = result.isValidUtf8() && text().chars().noneMatch(Character::isISOControl);
-        String shown =
-                isText ? text().substring(0, Math.min(text().length(), SHOWN_CHARACTERS_MAX)) : result.toString();
+        String text = Statuses.explanationOf(this);
+        String shown = isText ? text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS_MAX)) : result.toString();
         return statusName() + ", " + effect + (shown.isEmpty() ? "" : ": " + shown);
     }
 

@@ -1,5 +1,8 @@
 package org.kingcobra.bft;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Splitter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,20 @@ public final class Statuses {
         }
     }
 
+    /** A reason that travels by its name. */
+    private record Named(String name) implements Status {
+        @Override
+        public int code() {
+            return HostStatus.REFUSED.code();
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private static final String SEPARATOR = ": ";
     private static final Map<Integer, Status> BY_CODE = new TreeMap<>();
 
     static {
@@ -37,7 +54,41 @@ public final class Statuses {
 
     /** The status of a reply, whichever service gave it; one without a name of its own where none is known. */
     public static Status of(Reply reply) {
+        if (reply.status() == HostStatus.REFUSED.code()) {
+            return new Named(
+                    Splitter.on(SEPARATOR).split(reply.text()).iterator().next());
+        }
         Status known = BY_CODE.get(reply.status());
         return known == null ? new Unnamed(reply.status()) : known;
+    }
+
+    /** The status under which a constant travels: its own code if it has one, else its name. */
+    public static Status of(Enum<?> reason) {
+        if (!(reason instanceof Status coded)) {
+            return new Named(reason.name());
+        }
+        checkArgument(coded.code() != HostStatus.DONE.code(), "expected a reason to refuse, got %s", reason);
+        checkArgument(
+                coded.code() >= Status.FIRST_SERVICE_CODE || coded instanceof HostStatus,
+                "expected a code of at least %s for %s, or an enum that does not implement Status",
+                Status.FIRST_SERVICE_CODE,
+                reason);
+        return coded;
+    }
+
+    static boolean matches(Status status, Enum<?> expected) {
+        return expected instanceof Status coded
+                ? status.code() == coded.code()
+                : status instanceof Named && status.name().equals(expected.name());
+    }
+
+    /** The text of a reply without the name of its status. */
+    static String explanationOf(Reply reply) {
+        String text = reply.text();
+        if (reply.status() != HostStatus.REFUSED.code()) {
+            return text;
+        }
+        int separator = text.indexOf(SEPARATOR);
+        return separator < 0 ? "" : text.substring(separator + SEPARATOR.length());
     }
 }

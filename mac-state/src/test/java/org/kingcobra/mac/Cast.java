@@ -8,8 +8,8 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A ledger with a mint and a few people, for tests to tell stories with. */
 final class Cast {

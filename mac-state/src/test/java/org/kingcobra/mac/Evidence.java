@@ -5,9 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.wire.HoldReply;
 
 /** What an outsider needs to judge evidence: the group's id and arithmetic. */

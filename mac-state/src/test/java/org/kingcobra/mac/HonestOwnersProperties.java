@@ -24,10 +24,10 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
  * An owner pays with two devices that know nothing of each other and that crash at any step: before and after a payment is written down,

@@ -10,7 +10,7 @@ import static org.kingcobra.mac.Cast.spend;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class MintTest {
     private final Cast cast = Cast.withThreeCoins();

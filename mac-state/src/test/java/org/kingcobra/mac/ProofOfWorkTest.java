@@ -12,8 +12,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Mint;
 

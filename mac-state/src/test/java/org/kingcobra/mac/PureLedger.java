@@ -9,8 +9,6 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -20,6 +18,7 @@ import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A ledger without a host: no signatures, so that a property can run a million operations. */
 final class PureLedger {
@@ -35,7 +34,7 @@ final class PureLedger {
     private final List<DomainEvent> events = new ArrayList<>();
     private final Context alone = new Context() {
         @Override
-        public <S extends Service> S service(Class<S> type) {
+        public <S> S service(Class<S> type) {
             throw new IllegalStateException("nothing is mounted below the ledger");
         }
 

@@ -112,7 +112,7 @@ class ServicesAboveTest {
 
     @Test
     void whereTheDenominationsAreTooLargeAFineTakesLess() {
-        Cast coarse = new Cast(org.kingcobra.bft.internal.execution.ServiceHarness.with(
+        Cast coarse = new Cast(org.kingcobra.bft.testing.ServiceHarness.with(
                 Ledger.mount(new LedgerConfiguration(Cast.MINT.id(), 1_000, List.of(10L, 50L))), above.mount()));
         coarse.done(Cast.MINT, LedgerCommands.mint(50, 1, ALICE.id()));
         above.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 9, cause);

@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
  * Runs the stories under {@code src/test/resources/transcripts}: a line {@code > who command} and the reply that is expected under

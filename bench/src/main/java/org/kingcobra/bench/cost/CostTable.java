@@ -15,7 +15,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
  * Executes the dearest envelope of each command on one replica, without a group: the same envelope again while operations of it are

@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The commands of one service, each with the dearest envelope that a client may send, for {@link CostTable} to measure. */
 public final class ServiceCosts {

@@ -11,7 +11,6 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.FrozenState;
@@ -105,7 +104,7 @@ public final class LoneLedger {
         INSTANCE;
 
         @Override
-        public <S extends Service> S service(Class<S> type) {
+        public <S> S service(Class<S> type) {
             throw new IllegalStateException("expected no call to another service, got one to " + type);
         }
 

@@ -61,6 +61,11 @@ public final class Wire {
                 "expected at most " + fieldsMax + " fields in " + bytes.size() + " bytes");
     }
 
+    /** What is left of a budget of fields after those of an encoded message; negative if it holds more. */
+    public static int fieldsLeft(Message type, ByteString bytes, int budget) throws IOException {
+        return fieldsLeft(type.getDescriptorForType(), bytes.newCodedInput(), budget, 0);
+    }
+
     /** Negative as soon as the budget is exceeded. */
     private static int fieldsLeft(Descriptor type, CodedInputStream input, int budget, int depth) throws IOException {
         int left = depth > DEPTH_MAX ? -1 : budget;

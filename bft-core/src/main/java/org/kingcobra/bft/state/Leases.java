@@ -68,10 +68,11 @@ public final class Leases<K extends Comparable<K>> {
      * What became of a request for a place.
      *
      * @param displaced whose place was given to the newcomer: the caller removes what was kept there
+     * @param formerOwner the owner of that place
      */
-    public record Outcome<K>(Admission admission, Optional<K> displaced) {
+    public record Outcome<K>(Admission admission, Optional<K> displaced, Optional<ClientId> formerOwner) {
         static <K> Outcome<K> refused(Admission reason) {
-            return new Outcome<>(reason, Optional.empty());
+            return new Outcome<>(reason, Optional.empty(), Optional.empty());
         }
     }
 
@@ -152,16 +153,18 @@ public final class Leases<K extends Comparable<K>> {
             return Outcome.refused(Admission.QUOTA_EXHAUSTED);
         }
         Optional<K> displaced = Optional.empty();
+        Optional<ClientId> formerOwner = Optional.empty();
         if (leases.size() >= terms.places) {
             displaced = weakest(stakes.applyAsLong(owner) / (others + 1), nowMicros, stakes);
             if (displaced.isEmpty()) {
                 return Outcome.refused(Admission.FULL);
             }
+            formerOwner = owner(displaced.get());
             close(displaced.get());
         }
         put(key, new Lease(owner, nowMicros, nowMicros));
         owned.put(owner, owned.getOrDefault(owner, 0L) + 1);
-        return new Outcome<>(Admission.ADMITTED, displaced);
+        return new Outcome<>(Admission.ADMITTED, displaced, formerOwner);
     }
 
     /** The place that yields to a newcomer with so much at stake for it. */

@@ -2,6 +2,9 @@ package org.kingcobra.bft.state;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+
 /**
  * Measures what the command at hand costs a replica, and ends a command that costs more than its client may ask of one batch. A step is
  * about 20 ns of computing, or 50 ns where memory is cold. Steps are counted, never timed, so that every replica ends the same commands.
@@ -11,6 +14,24 @@ import static com.google.common.base.Preconditions.checkArgument;
 public final class WorkMeter {
     private long stepsLeft = Long.MAX_VALUE;
     private boolean exhausted;
+    private Optional<Payer> payer = Optional.empty();
+
+    /**
+     * The client that is charged for the lasting bytes of the command at hand.
+     *
+     * @param hasQuota false in a timer, which is never refused for its bytes
+     */
+    public record Payer(ClientId client, boolean hasQuota) {}
+
+    /** Empty for work of the group itself. */
+    public Optional<Payer> payer() {
+        return payer;
+    }
+
+    /** For the host: names the payer until the next {@link #start}. */
+    public void chargeTo(ClientId client, boolean hasQuota) {
+        payer = Optional.of(new Payer(client, hasQuota));
+    }
 
     /**
      * Counts work that is about to be done.
@@ -35,6 +56,7 @@ public final class WorkMeter {
     public void start(long steps) {
         stepsLeft = steps;
         exhausted = false;
+        payer = Optional.empty();
     }
 
     /** Whether the command has asked for more than there was, even if the service caught the exception. */

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyKey.Earlier;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class IdempotencyServiceTest {
     private static final Identity AUTHORITY = ServiceHarness.identity("authority");

@@ -60,7 +60,8 @@ class LeasesTest {
 
         Outcome<String> outcome = open("alice", ALICE, 50);
 
-        assertEquals(new Outcome<>(Admission.ADMITTED, Optional.of("stranger 0")), outcome);
+        assertEquals(Admission.ADMITTED, outcome.admission());
+        assertEquals(Optional.of("stranger 0"), outcome.displaced());
         assertEquals(Optional.of(ALICE), leases.owner("alice"));
         assertEquals(4, leases.size());
     }

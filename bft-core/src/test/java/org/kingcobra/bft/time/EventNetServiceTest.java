@@ -18,9 +18,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class EventNetServiceTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");

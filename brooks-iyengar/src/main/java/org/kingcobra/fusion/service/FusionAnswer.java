@@ -34,7 +34,7 @@ public record FusionAnswer<T>(Reply reply, Optional<T> value) {
     }
 
     public boolean is(Status status) {
-        return reply.is(status);
+        return reply.status() == status.code();
     }
 
     /** The status, if it is one of this service's and not one of the host's. */

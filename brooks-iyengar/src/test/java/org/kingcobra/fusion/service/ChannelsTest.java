@@ -15,9 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Interval;
 
 class ChannelsTest {

@@ -15,7 +15,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.FusionClientTest.DirectClient;
 
 /** A sensor measures a round again after each restart, and gets something else each time. */

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.ServiceHarness;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
  * What each command is on the wire. A difference breaks every signed envelope and every proof that anybody has kept: change

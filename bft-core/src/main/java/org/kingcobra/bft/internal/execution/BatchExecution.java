@@ -10,15 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.model.ClientId;
@@ -142,13 +143,15 @@ final class BatchExecution {
         if (tag == HostCommands.TAG) {
             return guarded(HostState.NAME, context, () -> runHostCommand(command));
         }
-        OptionalInt position = parts.services().position(tag);
-        return position.isEmpty()
-                ? new Transition(Reply.refused(HostStatus.UNKNOWN_SERVICE), List.of())
-                : guarded(
-                        parts.services().name(position.getAsInt()),
-                        context,
-                        () -> new Transition(context.apply(position.getAsInt()), context.publications()));
+        Route route = parts.services().route(tag, command.payload());
+        if (route.refusal().isPresent()) {
+            return new Transition(route.refusal().get(), List.of());
+        }
+        parts.journal().work().chargeTo(command.client(), /* hasQuota= */ true);
+        return guarded(
+                parts.services().name(route.position()),
+                context,
+                () -> new Transition(context.apply(route), context.publications()));
     }
 
     /**
@@ -167,6 +170,9 @@ final class BatchExecution {
             parts.journal().undoTo(mark);
             if (work.isExhausted() && context.isUndoable()) {
                 return Transition.PUT_OFF;
+            }
+            if (thrown instanceof RefusedException refusal && context.isUndoable()) {
+                return new Transition(refusal.reply(), List.of());
             }
             parts.failures().add(new ServiceFailure(service, context.toString(), thrown));
             return new Transition(ServiceFailure.reply(thrown, context.isUndoable()), List.of());
@@ -205,7 +211,7 @@ final class BatchExecution {
         return guarded(parts.services().name(position), context, () -> {
             Reply reply = context.tellTime(position);
             if (!reply.effective()) {
-                throw new IllegalStateException("a service above refused what follows, with status " + reply.status());
+                throw new IllegalStateException("a service refused what follows from the time: " + reply);
             }
             return new Transition(reply, context.publications());
         });

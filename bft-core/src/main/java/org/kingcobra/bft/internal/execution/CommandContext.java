@@ -2,17 +2,23 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
@@ -29,7 +35,8 @@ final class CommandContext {
         }
     }
 
-    private record Emitted(int emitter, DomainEvent event) {
+    /** @param emitter a position, or {@link #BROADCAST} */
+    private record Emitted(int emitter, Object event) {
         Emitted {
             requireNonNull(event, "expected an event");
         }
@@ -41,6 +48,11 @@ final class CommandContext {
     private static final int PUBLISH_STEPS = 64;
     private static final int PUBLISHED_BYTES_PER_STEP = 32;
 
+    private static final int BROADCAST = -1;
+    /** Calls between typed services may form a cycle. This limit ends it before any replica's stack does. */
+    private static final int CALL_DEPTH_MAX = 16;
+
+    private final ReplicaHost.Parts parts;
     private final MountedServices services;
     private final WorkMeter work;
     private final Configurations configurations;
@@ -48,9 +60,11 @@ final class CommandContext {
     private final List<Emitted> emitted = new ArrayList<>();
     private final List<Publication> publications = new ArrayList<>();
     private long publishedBytes;
+    private int callDepth;
     private boolean isUndoable = true;
 
     CommandContext(ReplicaHost.Parts parts, Ordered command) {
+        this.parts = parts;
         this.services = parts.services();
         this.work = parts.journal().work();
         this.configurations = parts.state().configurations;
@@ -74,16 +88,75 @@ final class CommandContext {
         return services.at(position);
     }
 
-    /** Executes the command in the service at a position and lets those above hear what follows from it. */
-    Reply apply(int position) {
-        Reply reply = enter(position).apply(command, new View(position));
+    /** Executes the command in its service, and passes on the events that follow from it. */
+    Reply apply(Route route) {
+        Reply reply = execute(route, command);
         return reply.effective() ? heardAbove(reply) : reply;
     }
 
-    /** Tells the service at a position that agreed time advanced. */
+    private Reply execute(Route route, Ordered ordered) {
+        Service service = enter(route.position());
+        View view = new View(route.position());
+        return route.request().isPresent()
+                ? ((Dispatcher) service).call(route.request().get(), ordered, view)
+                : service.apply(ordered, view);
+    }
+
+    /** Reports to the service at a position that agreed time advanced. */
     Reply tellTime(int position) {
-        enter(position).onTime(command, new View(position));
-        return heardAbove(Reply.DONE);
+        try {
+            enter(position).onTime(command, new View(position));
+            return heardAbove(Reply.DONE);
+        } catch (RefusedException e) {
+            return e.reply();
+        }
+    }
+
+    /** Runs a part of the command. Unless it takes effect, its changes and events are undone. */
+    private Reply undoneUnlessEffective(Supplier<Reply> part) {
+        int mark = parts.journal().mark();
+        int emittedBefore = emitted.size();
+        int publishedBefore = publications.size();
+        Reply reply = null;
+        try {
+            reply = part.get();
+        } catch (RefusedException e) {
+            reply = e.reply();
+        } finally {
+            if (reply == null || !reply.effective()) {
+                parts.journal().undoTo(mark);
+                emitted.subList(emittedBefore, emitted.size()).clear();
+                publications.subList(publishedBefore, publications.size()).clear();
+            }
+        }
+        return reply;
+    }
+
+    /** Runs a timer or a lapse in this fresh context. */
+    @SuppressWarnings("IllegalCatch") // the boundary to services that others write
+    private Reply attempt(int position, Supplier<String> description, Function<Context, Reply> step) {
+        long stepsBefore = work.stepsLeft();
+        work.start(BatchExecution.WorkShares.CLIENT_STEPS_MAX);
+        work.chargeTo(command.client(), /* hasQuota= */ false);
+        try {
+            return undoneUnlessEffective(() -> {
+                Reply reply = step.apply(new View(position));
+                reply = reply.effective() ? heardAbove(reply) : reply;
+                checkState(!work.isExhausted(), "expected no more work than one command may cost");
+                return reply;
+            });
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            String during = description.get() + " in batch " + command.sequence();
+            parts.failures().add(new ServiceFailure(services.name(position), during, thrown));
+            Reply failed = ServiceFailure.reply(thrown, /* isUndone= */ true);
+            if (work.isExhausted() || ServiceFailure.isError(failed)) {
+                work.start(0);
+            }
+            return failed;
+        } finally {
+            work.start(stepsBefore - (BatchExecution.WorkShares.CLIENT_STEPS_MAX - work.stepsLeft()));
+        }
     }
 
     List<Publication> publications() {
@@ -94,13 +167,23 @@ final class CommandContext {
         for (int heard = 0; heard < emitted.size(); heard++) { // A listener may emit further events.
             Emitted next = emitted.get(heard);
             for (int position = next.emitter + 1; position < services.count(); position++) {
-                Reply answer = enter(position).on(next.event, command, new View(position));
+                Reply answer = deliver(next, position);
                 if (!answer.effective()) {
                     return answer;
                 }
             }
         }
         return reply;
+    }
+
+    private Reply deliver(Emitted next, int position) {
+        if (next.emitter != BROADCAST) {
+            return enter(position).on((DomainEvent) next.event, command, new View(position));
+        }
+        if (services.at(position) instanceof Dispatcher) {
+            ((Dispatcher) enter(position)).hear(next.event, command, new View(position));
+        }
+        return Reply.DONE;
     }
 
     /** The context as one service sees it. */
@@ -112,14 +195,16 @@ final class CommandContext {
         }
 
         @Override
-        public <S extends Service> S service(Class<S> type) {
-            return type.cast(enter(services.below(position, type)));
+        public <S> S service(Class<S> type) {
+            return type.cast(MountedServices.implementationOf(enter(services.reachable(position, type))));
         }
 
         @Override
         public Reply forward(int service, ByteString payload) {
-            int below = services.position(service).orElse(position);
-            if (below >= position) {
+            Route route = services.route(service, payload);
+            if (route.refusal().isPresent()) {
+                return route.refusal().get();
+            } else if (route.request().isEmpty() && route.position() >= position) {
                 return Reply.refused(HostStatus.UNKNOWN_SERVICE);
             }
             Ordered inner = new Ordered(
@@ -129,7 +214,21 @@ final class CommandContext {
                     payload,
                     command.agreedTimeMicros(),
                     command.origin());
-            return enter(below).apply(inner, new View(below));
+            checkState(callDepth < CALL_DEPTH_MAX, "expected calls between services at most %s deep", CALL_DEPTH_MAX);
+            callDepth++;
+            try {
+                return undoneUnlessEffective(() -> execute(route, inner));
+            } finally {
+                callDepth--;
+            }
+        }
+
+        @Override
+        public Reply attempt(Ordered cause, Supplier<String> description, Function<Context, Reply> step) {
+            CommandContext own = new CommandContext(parts, cause);
+            Reply reply = own.attempt(position, description, step);
+            publications.addAll(own.publications);
+            return reply;
         }
 
         @Override
@@ -146,12 +245,21 @@ final class CommandContext {
 
         @Override
         public void emit(DomainEvent event) {
+            add(new Emitted(position, event));
+        }
+
+        @Override
+        public void broadcast(Object event) {
+            add(new Emitted(BROADCAST, event));
+        }
+
+        private void add(Emitted event) {
             checkState(
                     emitted.size() < Limits.EVENTS_PER_COMMAND_MAX,
                     "expected at most %s events in one command",
                     Limits.EVENTS_PER_COMMAND_MAX);
-            work.spend((long) EMIT_STEPS * (services.count() - position));
-            emitted.add(new Emitted(position, event));
+            work.spend((long) EMIT_STEPS * (services.count() - event.emitter));
+            emitted.add(event);
         }
 
         @Override

@@ -4,9 +4,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Sets;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -14,7 +17,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context.StakeRegistry;
+import org.kingcobra.bft.Dispatcher;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceVersions.InForce;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
@@ -27,6 +34,20 @@ import org.kingcobra.bft.state.StateSpace;
  */
 final class MountedServices {
     private record Mounted(ServiceRange range, StateSpace space, Service service) {}
+
+    /**
+     * Where an operation goes.
+     *
+     * @param request present if it goes to a {@link Dispatcher} by name
+     * @param refusal present if no service in force takes it
+     */
+    record Route(int position, Optional<NamedRequest> request, Optional<Reply> refusal) {
+        static Route nowhere(Reply refusal) {
+            return new Route(-1, Optional.empty(), Optional.of(refusal));
+        }
+    }
+
+    private static final int SHOWN_NAME_CHARACTERS_MAX = 100;
 
     private final ImmutableSortedMap<Integer, Mounted> all;
     private final List<ServiceRange> ranges;
@@ -47,11 +68,57 @@ final class MountedServices {
             byTag.put(mount.tag(), new Mounted(ServiceRange.of(mount, space.seal()), space, service));
         }
         all = ImmutableSortedMap.copyOfSorted(byTag);
+        checkUniqueRequestNames(all.values());
         ranges = all.values().stream().map(Mounted::range).toList();
         checkArgument(
                 ServiceRange.encodeAll(ranges).getSerializedSize() <= ServiceVersions.ANNOUNCEMENT_BYTES_MAX,
                 "expected services whose names and collection names take at most %s bytes in all",
                 ServiceVersions.ANNOUNCEMENT_BYTES_MAX);
+    }
+
+    private static void checkUniqueRequestNames(Collection<Mounted> services) {
+        Map<String, String> owners = new TreeMap<>();
+        for (Mounted each : services) {
+            if (each.service instanceof Dispatcher dispatcher) {
+                for (String request : dispatcher.requestNames()) {
+                    String other = owners.put(request, each.space.name());
+                    checkArgument(
+                            other == null,
+                            "the services %s and %s both handle a request named %s: rename one, or give it a @Namespace",
+                            other,
+                            each.space.name(),
+                            request);
+                }
+            }
+        }
+    }
+
+    /** The service in force under a tag, or the one that handles a {@link NamedRequest} in its version in force. */
+    Route route(int tag, ByteString payload) {
+        if (tag != NamedRequest.TAG) {
+            OptionalInt position = position(tag);
+            return position.isPresent()
+                    ? new Route(position.getAsInt(), Optional.empty(), Optional.empty())
+                    : Route.nowhere(Reply.refused(HostStatus.UNKNOWN_SERVICE));
+        }
+        Optional<NamedRequest> request = NamedRequest.decode(payload);
+        if (request.isEmpty()) {
+            return Route.nowhere(Reply.malformed("expected a NamedRequest"));
+        }
+        String name = request.get().name();
+        for (int i = mounted.size() - 1; i >= 0; i--) {
+            if (at(i) instanceof Dispatcher dispatcher && dispatcher.handles(name)) {
+                return new Route(i, request, Optional.empty());
+            }
+        }
+        return Route.nowhere(Reply.refused(
+                HostStatus.UNKNOWN_REQUEST,
+                "no service in force handles " + (name.length() > SHOWN_NAME_CHARACTERS_MAX ? "this name" : name)));
+    }
+
+    /** The object that a service's author wrote. */
+    static Object implementationOf(Service service) {
+        return service instanceof Dispatcher dispatcher ? dispatcher.implementation() : service;
     }
 
     /** All that this replica's code can run, by ascending tag. */
@@ -115,13 +182,13 @@ final class MountedServices {
     }
 
     /** The first mounted service of a class, whether or not it is in force. */
-    <S extends Service> S find(Class<S> type) {
+    <S> S find(Class<S> type) {
         return all.values().stream()
-                .map(Mounted::service)
+                .map(each -> implementationOf(each.service))
                 .filter(type::isInstance)
                 .map(type::cast)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no " + type.getSimpleName() + "  is mounted"));
+                .orElseThrow(() -> new IllegalStateException("no " + type.getSimpleName() + " is mounted"));
     }
 
     /** How many are in force. */
@@ -152,10 +219,10 @@ final class MountedServices {
         return OptionalInt.empty();
     }
 
-    /** Where the service of this class is mounted below a position. */
-    int below(int position, Class<? extends Service> type) {
-        for (int i = 0; i < position; i++) {
-            if (type.isInstance(at(i))) {
+    /** The position of the service of a class: one below this position, or any typed one. */
+    int reachable(int position, Class<?> type) {
+        for (int i = 0; i < mounted.size(); i++) {
+            if ((i < position || at(i) instanceof Dispatcher) && type.isInstance(implementationOf(at(i)))) {
                 return i;
             }
         }
@@ -165,7 +232,7 @@ final class MountedServices {
     /** The first service below a position that knows what clients have at stake. */
     Optional<StakeRegistry> stakesBelow(int position) {
         for (int i = 0; i < position; i++) {
-            if (at(i) instanceof StakeRegistry registry) {
+            if (implementationOf(at(i)) instanceof StakeRegistry registry) {
                 return Optional.of(registry);
             }
         }

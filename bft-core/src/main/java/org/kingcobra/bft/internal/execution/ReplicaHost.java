@@ -13,13 +13,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
@@ -166,13 +168,20 @@ public final class ReplicaHost {
         return isPreset || parts.state.versions.table().isRecorded();
     }
 
-    List<ServiceRange> ranges() {
+    private List<ServiceRange> ranges() {
         return parts.services.ranges();
     }
 
     /** The command by which a replica announces these mounts. */
     public ByteString announcement() {
         return HostCommands.announce(parts.services.ranges());
+    }
+
+    /** As {@link #announcement()}, as if the code had no later version of each service than the function names for its tag. */
+    public ByteString announcementUpTo(IntUnaryOperator versionByTag) {
+        return HostCommands.announce(ranges().stream()
+                .map(own -> own.upTo(versionByTag.applyAsInt(own.tag())))
+                .toList());
     }
 
     /** Whether the group has not recorded these mounts as this replica's, and needs to. */
@@ -237,7 +246,8 @@ public final class ReplicaHost {
     }
 
     /** The mounted service of this class, to look at between two batches; must not be changed. */
-    public <S extends Service> S service(Class<S> type) {
+    public <S> S service(Class<S> type) {
+        parts.journal.work().start(Long.MAX_VALUE);
         return parts.services.find(type);
     }
 
@@ -264,15 +274,18 @@ public final class ReplicaHost {
 
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     private Reply query(int tag, ByteString query) {
-        OptionalInt position = parts.services.position(tag);
-        if (position.isEmpty()) {
-            return Reply.refused(HostStatus.UNKNOWN_SERVICE);
+        MountedServices.Route route = parts.services.route(tag, query);
+        if (route.refusal().isPresent()) {
+            return route.refusal().get();
         }
         int mark = parts.journal.mark();
         WorkMeter work = parts.journal.work();
 
         try {
-            Reply reply = parts.services.at(position.getAsInt()).read(query);
+            Service target = parts.services.at(route.position());
+            Reply reply = route.request().isPresent()
+                    ? ((Dispatcher) target).ask(route.request().get())
+                    : target.read(query);
             boolean fits = reply.result().size() <= Limits.RESULT_BYTES_MAX;
             return fits ? reply : Reply.refused(HostStatus.RESULT_TOO_LARGE);
         } catch (Throwable thrown) {
@@ -280,7 +293,10 @@ public final class ReplicaHost {
             if (work.isExhausted()) {
                 return Reply.refused(HostStatus.TOO_MUCH_WORK);
             }
-            String service = parts.services.name(position.getAsInt());
+            if (thrown instanceof RefusedException refusal) {
+                return refusal.reply();
+            }
+            String service = parts.services.name(route.position());
             parts.failures.add(new ServiceFailure(service, "a read after batch " + sequence, thrown));
             return ServiceFailure.reply(thrown, true);
         } finally {

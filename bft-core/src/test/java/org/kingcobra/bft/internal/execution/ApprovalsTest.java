@@ -31,6 +31,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class ApprovalsTest {
     private static final Identity ANN = ServiceHarness.identity("ann");

@@ -18,6 +18,7 @@ import net.jqwik.api.Provide;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** ENGINE 16, against a sorted map: which operations were executed, from the floor upwards, and nothing else. */
 class ClientWindowProperties {

@@ -11,6 +11,7 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class ClientWindowsTest {
     private static final ClientId REPLICA = client("replica");

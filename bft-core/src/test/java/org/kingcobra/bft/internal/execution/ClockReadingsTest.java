@@ -11,6 +11,7 @@ import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Rule 12, by ordered commands of four replicas. */
 class ClockReadingsTest {

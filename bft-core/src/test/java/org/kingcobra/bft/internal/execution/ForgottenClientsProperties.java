@@ -33,6 +33,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Rule 16 where there are many more clients than places: nothing runs twice, and whoever is new or was forgotten is served. */
 class ForgottenClientsProperties {

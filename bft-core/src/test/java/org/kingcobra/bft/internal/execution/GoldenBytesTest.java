@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** What is signed, hashed or sent must not change by accident: old evidence has to verify for ever. */
 class GoldenBytesTest {

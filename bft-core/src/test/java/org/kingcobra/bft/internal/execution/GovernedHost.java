@@ -26,6 +26,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A host with an authority and four replicas, which executes one command a batch. */
 final class GovernedHost {

@@ -17,6 +17,7 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class HostReadTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");

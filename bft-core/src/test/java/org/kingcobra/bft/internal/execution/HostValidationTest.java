@@ -34,6 +34,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class HostValidationTest {
     private static final int WINDOW = 3;

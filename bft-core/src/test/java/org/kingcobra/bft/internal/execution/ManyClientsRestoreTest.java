@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class ManyClientsRestoreTest {
     /** More than 64 changes make the pages drop the keys that have no entry, so a restore must enter each window first. */

@@ -21,6 +21,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class RejoinTest {
     private static final HostRules RULES = new HostRules(3, 10);

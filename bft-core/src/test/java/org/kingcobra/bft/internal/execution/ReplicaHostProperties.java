@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Equal batches give equal states, replies and digests, on whichever replica and after whichever restart. */
 class ReplicaHostProperties {

@@ -27,6 +27,7 @@ import org.kingcobra.bft.state.IntColumn;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class ReplicaHostTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");

@@ -32,6 +32,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A command that fails alike everywhere is refused alike everywhere, and its client is told the truth about the effect. */
 class ServiceFailureTest {

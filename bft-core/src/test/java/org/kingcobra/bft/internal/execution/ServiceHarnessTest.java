@@ -13,6 +13,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class ServiceHarnessTest {
     private static final int TAG = Mount.FIRST_TAG;

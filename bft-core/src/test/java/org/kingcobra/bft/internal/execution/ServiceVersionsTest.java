@@ -37,6 +37,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The rules by which a group switches the versions of its services. The host under test has the newest release. */
 class ServiceVersionsTest {

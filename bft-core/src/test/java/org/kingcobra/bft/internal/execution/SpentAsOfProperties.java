@@ -20,6 +20,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
  * ENGINE 2: what was spent in the state after s-W is answered alike by all who have executed something between s-W and s-1,

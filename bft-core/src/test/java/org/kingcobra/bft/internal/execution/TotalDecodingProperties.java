@@ -27,6 +27,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Whatever the bytes, the answer is a value or a reason, and never an exception that was not declared. */
 class TotalDecodingProperties {

@@ -21,6 +21,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 /** What a client may ask of one batch, and that what is left waits without a trace. */
 class WorkSharesTest {

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.execution;
+package org.kingcobra.bft.testing;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
@@ -6,20 +6,32 @@ import static org.kingcobra.bft.model.Invariants.check;
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.ClientId;
@@ -46,6 +58,7 @@ public final class ServiceHarness {
     private final List<ServiceFailure> failures = new ArrayList<>();
 
     private final List<Mount> mounts;
+    private final List<Listener> listeners = new ArrayList<>();
     private boolean expectsFailures;
 
     private ServiceHarness(List<Mount> mounts) {
@@ -81,6 +94,16 @@ public final class ServiceHarness {
         return host;
     }
 
+    /** A client whose calls run at once, in the calling thread. Its listeners are called before the command returns. */
+    public Client client(Identity identity) {
+        return new DirectClient(identity);
+    }
+
+    /** The client of {@link #identity(String)}. */
+    public Client client(String name) {
+        return client(identity(name));
+    }
+
     /** Signs one operation with the identity's next number, orders it alone and executes it. */
     public Reply execute(Identity who, int service, ByteString payload) {
         return executeTogether(who, service, List.of(payload)).get(0);
@@ -106,6 +129,7 @@ public final class ServiceHarness {
         List<byte[]> batch = envelopes.stream().map(ByteString::toByteArray).toList();
         Execution execution = host.apply(DecidedBatch.wrapping(host.sequence() + 1, batch));
         List<Reply> replies = new ArrayList<>();
+        int eventsBefore = events.size();
         for (Execution.Answer answer : execution.leaves()) {
             Leaf leaf = parse(answer.leaf());
             if (leaf.hasEvent()) {
@@ -120,6 +144,9 @@ public final class ServiceHarness {
             }
         }
         record(execution.failures());
+        for (TopicEvent event : List.copyOf(events.subList(eventsBefore, events.size()))) {
+            List.copyOf(listeners).forEach(listener -> listener.offer(event));
+        }
         return replies;
     }
 
@@ -144,6 +171,12 @@ public final class ServiceHarness {
         return execute(REPLICA, HostCommands.TAG, HostCommands.clockReading(epochMicros));
     }
 
+    /** Lets agreed time pass, which fires the timers that fall due. It begins at the epoch. */
+    public void advance(Duration duration) {
+        advanceTo(host.agreedTimeMicros() + TimeUnit.MICROSECONDS.convert(duration))
+                .orThrow();
+    }
+
     /**
      * Puts a version of a service in force, by an ordered announcement. A harness begins with the newest versions. To test an
      * upgrade, call this with an older version before the first command, and with a newer one later.
@@ -151,10 +184,8 @@ public final class ServiceHarness {
      * @throws IllegalArgumentException if the mount lacks the version, or an earlier call has named a newer one
      */
     public void switchTo(int tag, int version) {
-        List<ServiceRange> ranges = host.ranges().stream()
-                .map(own -> own.upTo(own.tag() == tag ? version : versionInForce(own.tag())))
-                .toList();
-        execute(REPLICA, HostCommands.TAG, HostCommands.announce(ranges)).orThrow();
+        ByteString announcement = host.announcementUpTo(each -> each == tag ? version : versionInForce(each));
+        execute(REPLICA, HostCommands.TAG, announcement).orThrow();
         checkArgument(
                 versionInForce(tag) == version,
                 "expected a later version of a mounted service, got version %s of tag %s",
@@ -170,7 +201,7 @@ public final class ServiceHarness {
     }
 
     /** The mounted service of this class, to look at. */
-    public <S extends Service> S service(Class<S> type) {
+    public <S> S service(Class<S> type) {
         return host.service(type);
     }
 
@@ -213,6 +244,84 @@ public final class ServiceHarness {
             return Leaf.parseFrom(leaf);
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError("the host's own leaf must parse", e);
+        }
+    }
+
+    private final class Listener implements Client.Subscription {
+        private final String topic;
+        private final Consumer<TopicEvent> consumer;
+
+        Listener(String topic, Consumer<TopicEvent> consumer) {
+            this.topic = topic;
+            this.consumer = consumer;
+        }
+
+        void offer(TopicEvent event) {
+            if (event.topic().equals(topic)) {
+                consumer.accept(event);
+            }
+        }
+
+        @Override
+        public void close() {
+            listeners.remove(this);
+        }
+    }
+
+    private final class DirectClient implements Client {
+        private final Identity identity;
+        private final List<Subscription> subscriptions = new ArrayList<>();
+
+        DirectClient(Identity identity) {
+            this.identity = identity;
+        }
+
+        @Override
+        public ClientId id() {
+            return identity.id();
+        }
+
+        @Override
+        public Digest groupId() {
+            return GENESIS.groupId();
+        }
+
+        @Override
+        public CompletableFuture<Reply> submit(int service, ByteString payload) {
+            return CompletableFuture.completedFuture(execute(service, payload));
+        }
+
+        @Override
+        public Reply execute(int service, ByteString payload) {
+            return ServiceHarness.this.execute(identity, service, payload);
+        }
+
+        @Override
+        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+            return CompletableFuture.completedFuture(ServiceHarness.this.read(service, query));
+        }
+
+        @Override
+        public CompletableFuture<Reply> retry(OperationId operation) {
+            throw new IllegalArgumentException("expected an operation without an answer, but a harness answers all");
+        }
+
+        @Override
+        public Subscription subscribe(String topic, Consumer<TopicEvent> consumer) {
+            Listener listener = new Listener(topic, consumer);
+            listeners.add(listener);
+            subscriptions.add(listener);
+            return listener;
+        }
+
+        @Override
+        public List<ReplicaFault> faults() {
+            return List.of();
+        }
+
+        @Override
+        public void close() {
+            subscriptions.forEach(Subscription::close);
         }
     }
 }

@@ -1,0 +1,62 @@
+package org.kingcobra.shop;
+
+import java.time.Duration;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
+
+/** Goods in stock. A hold reserves some of them until its owner confirms it, or until it expires. */
+public final class Inventory {
+    public record Restock(String sku, int amount) implements Command<Stock> {}
+    public record Reserve(String sku, int amount, Duration time) implements Command<Hold> {}
+    public record Confirm(long hold) implements Command<Stock> {}
+    public record StockOf(String sku) implements Query<Stock> {}
+    public record Stock(long free, long held) {}
+    public record Hold(long id, ClientId owner, String sku, int amount) {}
+    public record Expired(Hold hold) {}
+    public enum Refusal { NOT_POSITIVE, OUT_OF_STOCK, NO_SUCH_HOLD, NOT_YOURS }
+
+    private final ServiceMap<String, Stock> stock;
+
+    public Inventory(Definition service) {
+        stock = service.map("stock", String.class, Stock.class);
+        ServiceMap<Long, Hold> holds = service.map("holds", Long.class, Hold.class);
+        service.query(StockOf.class, query -> stockOf(query.sku()));
+        service.command(Restock.class, (restock, call) -> {
+            call.require(restock.amount() > 0, Refusal.NOT_POSITIVE);
+            return change(restock.sku(), restock.amount(), 0);
+        });
+        service.command(Reserve.class, (reserve, call) -> {
+            call.require(reserve.amount() > 0, Refusal.NOT_POSITIVE);
+            call.require(stockOf(reserve.sku()).free() >= reserve.amount(), Refusal.OUT_OF_STOCK);
+            Hold hold = new Hold(call.nextId(), call.client(), reserve.sku(), reserve.amount());
+            holds.put(hold.id(), hold);
+            change(hold.sku(), -hold.amount(), hold.amount());
+            call.after(reserve.time(), new Expired(hold)); // a timer in the group's agreed time
+            return hold;
+        });
+        service.command(Confirm.class, (confirm, call) -> {
+            Hold hold = holds.require(confirm.hold(), Refusal.NO_SUCH_HOLD);
+            call.require(hold.owner().equals(call.client()), Refusal.NOT_YOURS);
+            holds.remove(hold.id());
+            return change(hold.sku(), 0, -hold.amount());
+        });
+        service.timer(Expired.class, (expired, call) -> {
+            Hold hold = expired.hold();
+            if (holds.remove(hold.id()).isPresent()) {
+                change(hold.sku(), hold.amount(), -hold.amount());
+                call.publish(expired);
+            }
+        });
+    }
+
+    public Stock stockOf(String sku) {
+        return stock.getOrDefault(sku, new Stock(0, 0));
+    }
+
+    private Stock change(String sku, long free, long held) {
+        return stock.update(sku, new Stock(0, 0), old -> new Stock(old.free() + free, old.held() + held));
+    }
+}

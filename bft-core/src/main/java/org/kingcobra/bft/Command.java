@@ -1,0 +1,8 @@
+package org.kingcobra.bft;
+
+/**
+ * A request that changes the state. The group orders it and executes it exactly once.
+ *
+ * @param <R> the type of the answer; {@link Answer.Done} if there is nothing to say
+ */
+public non-sealed interface Command<R> extends Request<R> {}

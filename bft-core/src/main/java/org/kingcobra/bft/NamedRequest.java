@@ -1,0 +1,77 @@
+package org.kingcobra.bft;
+
+import com.google.common.reflect.TypeToken;
+import com.google.protobuf.ByteString;
+import java.lang.reflect.Type;
+import java.util.Optional;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/**
+ * A typed request as it travels: the payload of an operation with the tag {@link #TAG}. {@link Client#call} does all of
+ * this. Only code that stores or relays payloads needs this class.
+ *
+ * @param name the request's {@link RecordCodec#name()}
+ * @param body its encoding
+ */
+public record NamedRequest(String name, ByteString body) {
+    /** No service is mounted under this tag. The group passes the operation to the service that handles its name. */
+    public static final int TAG = Integer.MAX_VALUE;
+
+    private static final RecordCodec<NamedRequest> CODEC = RecordCodec.of(NamedRequest.class);
+
+    private static final ClassValue<RecordCodec<?>> ANSWERS = new ClassValue<>() {
+        @Override
+        protected RecordCodec<?> computeValue(Class<?> request) {
+            Type answer = TypeToken.of(request)
+                    .resolveType(Request.class.getTypeParameters()[0])
+                    .getType();
+            try {
+                return RecordCodec.ofType(answer);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "the answer to " + request.getSimpleName() + " cannot be encoded: " + e.getMessage(), e);
+            }
+        }
+    };
+
+    /**
+     * The payload of a {@link Request} or of a generated protobuf message.
+     *
+     * @throws IllegalArgumentException if it cannot be encoded; the message names the field
+     */
+    public static ByteString payloadOf(Object request) {
+        RecordCodec<Object> codec = RecordCodec.ofValue(request);
+        return new NamedRequest(codec.name(), codec.encode(request)).encode();
+    }
+
+    public ByteString encode() {
+        return CODEC.encode(this);
+    }
+
+    /** Empty for bytes that are no named request. */
+    public static Optional<NamedRequest> decode(ByteString payload) {
+        try {
+            return Optional.of(CODEC.decodeRequest(payload, RecordCodec.NEWEST));
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The codec of the answers to a class of requests. */
+    public static RecordCodec<?> answerCodec(Class<?> request) {
+        return ANSWERS.get(request);
+    }
+
+    /** The typed form of the reply to a request, such as one from {@link Client#retry}. */
+    @SuppressWarnings("unchecked") // The codec is that of R.
+    public static <R> Answer<R> answer(Request<R> request, Reply reply) {
+        return Answer.of(reply, (RecordCodec<R>) answerCodec(request.getClass()));
+    }
+
+    /** The topic under which events of a type are published, about a subject or, if that is empty, about none. */
+    public static String topic(Class<?> event, String subject) {
+        String name = RecordCodec.of(event).name();
+        return subject.isEmpty() ? name : name + "/" + subject;
+    }
+}

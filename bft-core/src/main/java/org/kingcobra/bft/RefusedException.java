@@ -1,0 +1,64 @@
+package org.kingcobra.bft;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * A request was refused, and nothing that it did stands. A service throws this to refuse, under the name of any enum
+ * constant. {@link Client#call} throws it again with that name.
+ */
+public final class RefusedException extends RuntimeException {
+    private final transient Status status;
+    private final String explanation;
+
+    public RefusedException(Enum<?> reason) {
+        this(reason, "");
+    }
+
+    /** @param explanation for people. It is part of the answer, so it must be the same on every replica */
+    public RefusedException(Enum<?> reason, String explanation) {
+        this(Statuses.of(reason), explanation, /* hasStack= */ false);
+    }
+
+    RefusedException(Status status, String explanation, boolean hasStack) {
+        super(status.name() + (explanation.isEmpty() ? "" : ": " + explanation), null, true, hasStack);
+        this.status = status;
+        this.explanation = explanation;
+    }
+
+    /** Refuses unless the condition holds. */
+    public static void unless(boolean condition, Enum<?> reason) {
+        if (!condition) {
+            throw new RefusedException(reason);
+        }
+    }
+
+    /** Refuses unless the condition holds, with an explanation. */
+    public static void unless(boolean condition, Enum<?> reason, String explanation) {
+        if (!condition) {
+            throw new RefusedException(reason, explanation);
+        }
+    }
+
+    /** Whether this is the reason. */
+    public boolean is(Enum<?> reason) {
+        return Statuses.matches(status, reason);
+    }
+
+    public Status status() {
+        return status;
+    }
+
+    /** May be empty. */
+    public String explanation() {
+        return explanation;
+    }
+
+    /** The refusal as it travels. */
+    public Reply reply() {
+        boolean isNamed = status.code() == HostStatus.REFUSED.code();
+        return new Reply(
+                false, status.code(), ByteString.copyFromUtf8(isNamed ? requireNonNull(getMessage()) : explanation));
+    }
+}

@@ -1,0 +1,12 @@
+package org.kingcobra.bft;
+
+import org.kingcobra.bft.schema.RecordCodec;
+
+/**
+ * What a client asks of a typed service: a {@link Command} or a {@link Query}. It is a record or an enum of the types that
+ * {@link RecordCodec} lists. The group routes it by its name.
+ *
+ * @param <R> the type of the answer
+ */
+@SuppressWarnings("UnusedTypeParameter") // It ties a request to its answer.
+public sealed interface Request<R> permits Command, Query {}

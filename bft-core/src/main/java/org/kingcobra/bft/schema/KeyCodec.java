@@ -1,0 +1,192 @@
+package org.kingcobra.bft.schema;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Converted;
+import org.kingcobra.bft.schema.Shape.Enumeration;
+import org.kingcobra.bft.schema.Shape.Field;
+import org.kingcobra.bft.schema.Shape.ListOf;
+import org.kingcobra.bft.schema.Shape.OptionalOf;
+import org.kingcobra.bft.schema.Shape.Scalar;
+import org.kingcobra.bft.schema.Shape.Struct;
+import org.kingcobra.bft.schema.Shape.Union;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/** Makes the {@link SortKey}s of one type. In a state they have the bytes of their {@link RecordCodec}. */
+public final class KeyCodec<K> implements Codec<SortKey<K>> {
+    private final RecordCodec<K> codec;
+
+    /** @throws IllegalArgumentException if the type holds a {@code BigDecimal} or a {@code BigInteger} */
+    public KeyCodec(RecordCodec<K> codec) {
+        this.codec = codec;
+        for (Shape part : codec.parts()) {
+            checkArgument(
+                    !(part instanceof Converted converted
+                            && (converted.type() == BigDecimal.class || converted.type() == BigInteger.class)),
+                    "the key %s holds a BigDecimal or a BigInteger, which has no order here: use a long",
+                    codec.name());
+        }
+    }
+
+    /** The key as a version has it. */
+    public SortKey<K> of(K key, int version) {
+        K kept = codec.copy(key, version);
+        Output output = new Output();
+        output.value(codec.shape(), kept);
+        return new SortKey<>(output.toArray(), kept);
+    }
+
+    /**
+     * The lowest bound of the records whose first fields have these values.
+     *
+     * @throws IllegalArgumentException if the key is no record with such fields
+     */
+    public SortKey<K> prefix(List<?> values) {
+        List<Field> fields = codec.shape() instanceof Struct struct && !struct.isBox() ? struct.fields() : List.of();
+        checkArgument(
+                values.size() <= fields.size(),
+                "expected at most %s fields of the key %s, got %s",
+                fields.size(),
+                codec.name(),
+                values);
+        Output output = new Output();
+        for (int i = 0; i < values.size(); i++) {
+            try {
+                output.value(fields.get(i).shape(), values.get(i));
+            } catch (ClassCastException e) {
+                throw new IllegalArgumentException(
+                        "expected a value of the field " + codec.name() + "."
+                                + fields.get(i).name() + ", got a "
+                                + values.get(i).getClass().getSimpleName(),
+                        e);
+            }
+        }
+        return new SortKey<>(output.toArray(), null);
+    }
+
+    @Override
+    public ByteString encode(SortKey<K> value) {
+        return codec.encode(value.key());
+    }
+
+    @Override
+    public SortKey<K> decode(ByteString bytes) throws MalformedStateException {
+        return of(codec.decode(bytes), RecordCodec.NEWEST);
+    }
+
+    /** No value's bytes begin with those of another value of its type, so fields can simply follow each other. */
+    private static final class Output {
+        private static final int INITIAL_BYTES = 48;
+        private static final int ESCAPE = 0xFF;
+
+        private byte[] bytes = new byte[INITIAL_BYTES];
+        private int size;
+
+        byte[] toArray() {
+            return Arrays.copyOf(bytes, size);
+        }
+
+        @SuppressWarnings("EnumOrdinal") // Constants sort as they are declared.
+        void value(Shape shape, Object value) {
+            if (shape instanceof Scalar scalar) {
+                scalar(scalar, value);
+            } else if (shape instanceof Struct struct) {
+                Object typed = struct.type().cast(value);
+                for (Field field : struct.fields()) {
+                    value(field.shape(), field.accessor().apply(typed));
+                }
+            } else if (shape instanceof Converted converted) {
+                if (converted.type() == LocalDate.class) {
+                    scalar(Scalar.INT64, ((LocalDate) value).toEpochDay());
+                } else {
+                    scalar(converted.scalar(), converted.toScalar().apply(value));
+                }
+            } else if (shape instanceof Enumeration enumeration) {
+                fixed(((Enum<?>) enumeration.type().cast(value)).ordinal(), Short.BYTES);
+            } else if (shape instanceof OptionalOf optional) {
+                elements(optional.element(), ((Optional<?>) value).stream().toList());
+            } else if (shape instanceof ListOf list) {
+                elements(list.element(), (List<?>) value);
+            } else if (shape instanceof Union union) {
+                Case chosen = union.caseOf(value);
+                scalar(Scalar.STRING, chosen.name());
+                value(chosen.shape(), value);
+            } else {
+                scalar(Scalar.BYTES, ((Message) value).toByteString());
+            }
+        }
+
+        private void elements(Shape element, List<?> values) {
+            for (Object each : values) {
+                add(1);
+                value(element, each);
+            }
+            add(0);
+        }
+
+        private void scalar(Scalar scalar, Object value) {
+            switch (scalar) {
+                case BOOL -> add((Boolean) value ? 1 : 0);
+                case INT32 -> fixed((Integer) value ^ Integer.MIN_VALUE, Integer.BYTES);
+                case INT64 ->
+                    fixed(
+                            (value instanceof Integer small ? small.longValue() : (Long) value) ^ Long.MIN_VALUE,
+                            Long.BYTES);
+                case FLOAT -> real((Float) value);
+                case DOUBLE -> real((Double) value);
+                case STRING -> {
+                    String text = (String) value;
+                    for (int i = 0; i < text.length(); i++) {
+                        symbol(text.charAt(i));
+                    }
+                    add(0);
+                }
+                case BYTES -> {
+                    for (byte each : ((ByteString) value).toByteArray()) {
+                        symbol(Byte.toUnsignedInt(each));
+                    }
+                    add(0);
+                }
+            }
+        }
+
+        /** Sorts as {@link Double#compare} does. */
+        private void real(double value) {
+            long bits = Double.doubleToLongBits(value);
+            fixed(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE, Long.BYTES);
+        }
+
+        /** A symbol never begins with 0, which ends a text. */
+        private void symbol(int symbol) {
+            if (symbol < ESCAPE - 1) {
+                add(symbol + 1);
+            } else {
+                add(ESCAPE);
+                fixed(symbol, Character.BYTES);
+            }
+        }
+
+        private void fixed(long bits, int count) {
+            for (int i = count - 1; i >= 0; i--) {
+                add((int) (bits >>> (Byte.SIZE * i)));
+            }
+        }
+
+        private void add(int lowByte) {
+            if (size == bytes.length) {
+                bytes = Arrays.copyOf(bytes, 2 * size);
+            }
+            bytes[size++] = (byte) lowByte;
+        }
+    }
+}

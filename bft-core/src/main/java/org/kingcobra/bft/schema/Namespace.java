@@ -1,0 +1,19 @@
+package org.kingcobra.bft.schema;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Qualifies the names of a type and its nested types, or of all types of a package. A request or event travels under its
+ * name, which must be unique in a group: {@code Offer} without this annotation, {@code market.Offer} with it.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.PACKAGE})
+public @interface Namespace {
+    /** One lower-case word. */
+    String value();
+}

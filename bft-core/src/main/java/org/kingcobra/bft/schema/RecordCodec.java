@@ -1,0 +1,203 @@
+package org.kingcobra.bft.schema;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Field;
+import org.kingcobra.bft.schema.Shape.Generated;
+import org.kingcobra.bft.schema.Shape.ListOf;
+import org.kingcobra.bft.schema.Shape.OptionalOf;
+import org.kingcobra.bft.schema.Shape.Struct;
+import org.kingcobra.bft.schema.Shape.Union;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/**
+ * Encodes the values of one Java type as a Protocol Buffers message. Each value has exactly one encoding.
+ *
+ * <p>A type is made of records, enums, sealed interfaces, {@code List}, {@code Optional} and generated protobuf messages
+ * without maps. Its scalars are the primitives and their boxes, {@code String}, {@code ByteString}, {@code Duration},
+ * {@code Instant}, {@code LocalDate}, {@code UUID}, {@code BigDecimal}, {@code BigInteger}, {@link ClientId} and
+ * {@link Digest}. No value is null, and messages nest at most 32 deep.
+ *
+ * <p>A record's fields have their positions as numbers, so a record grows only at its end ({@link Since}). Decoding calls
+ * the canonical constructor, so its checks hold for every decoded value. A codec is safe to use from any thread.
+ */
+public final class RecordCodec<T> implements Codec<T> {
+    /** Stands for the version that has every field. */
+    public static final int NEWEST = Integer.MAX_VALUE;
+
+    /** The most fields and list elements in one request. With the request's length, it bounds the memory of decoding. */
+    public static final int REQUEST_VALUES_MAX = 1 << 17;
+
+    private static final ClassValue<RecordCodec<?>> BY_CLASS = new ClassValue<>() {
+        @Override
+        protected RecordCodec<?> computeValue(Class<?> type) {
+            return new RecordCodec<>(type);
+        }
+    };
+
+    private final Shape shape;
+    private final String name;
+    private final int since;
+    private final int newestVersion;
+    private final boolean isMutable;
+
+    private RecordCodec(Type type) {
+        Shapes shapes = new Shapes();
+        shape = shapes.message(type);
+        newestVersion = shapes.newestVersion();
+        isMutable = shapes.isMutable();
+        Since annotation = type instanceof Class<?> named ? named.getAnnotation(Since.class) : null;
+        since = annotation == null ? 1 : annotation.value();
+        name = type instanceof Class<?> named ? Shapes.nameOf(named) : type.getTypeName();
+    }
+
+    /**
+     * The codec of a class.
+     *
+     * @throws IllegalArgumentException if the type cannot be replicated; the message names the field and says what to use
+     */
+    @SuppressWarnings("unchecked") // The table holds each class's own codec.
+    public static <T> RecordCodec<T> of(Class<T> type) {
+        return (RecordCodec<T>) BY_CLASS.get(type);
+    }
+
+    /** As {@link #of(Class)}, for a type with arguments, such as {@code List<Hold>}. */
+    public static RecordCodec<?> ofType(Type type) {
+        return type instanceof Class<?> plain ? of(plain) : new RecordCodec<>(type);
+    }
+
+    /** The codec of a value's class. An enum constant with a body has the codec of its enum. */
+    @SuppressWarnings("unchecked") // It is the value's own class.
+    public static <T> RecordCodec<T> ofValue(T value) {
+        return of((Class<T>) (value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass()));
+    }
+
+    /** The name under which a request or event of this type travels: see {@link Namespace}. */
+    public String name() {
+        return name;
+    }
+
+    /** A {@link Struct}, a {@link Union} or a {@link Generated} message. */
+    public Shape shape() {
+        return shape;
+    }
+
+    /** The version that the type's own {@link Since} names, or 1. */
+    public int since() {
+        return since;
+    }
+
+    /** The newest version that any {@link Since} within the type names, or 1. */
+    public int newestVersion() {
+        return newestVersion;
+    }
+
+    /** This type's shape and all shapes within it, each once. */
+    public List<Shape> parts() {
+        List<Shape> parts = new ArrayList<>(List.of(shape));
+        Set<Shape> seen = new LinkedHashSet<>(parts);
+        for (int i = 0; i < parts.size(); i++) {
+            within(parts.get(i)).filter(seen::add).forEach(parts::add);
+        }
+        return parts;
+    }
+
+    private static Stream<Shape> within(Shape outer) {
+        if (outer instanceof Struct struct) {
+            return struct.fields().stream().map(Field::shape);
+        } else if (outer instanceof Union union) {
+            return union.cases().stream().map(Case::shape);
+        } else if (outer instanceof ListOf list) {
+            return Stream.of(list.element());
+        }
+        return outer instanceof OptionalOf optional ? Stream.of(optional.element()) : Stream.empty();
+    }
+
+    /** As {@link #encode(Object, int)}, with every field. */
+    @Override
+    public ByteString encode(T value) {
+        return encode(value, NEWEST);
+    }
+
+    /**
+     * Encodes a value without the fields of later versions.
+     *
+     * @throws IllegalArgumentException if the value holds null, half of a surrogate pair, or a constant or case of a later
+     *     version, or is nested too deep
+     */
+    public ByteString encode(T value, int version) {
+        checkArgument(value != null, "expected a %s, got null", name);
+        return ValueWriter.write(shape, value, version);
+    }
+
+    @Override
+    public void check(T value) {
+        var unused = encode(value);
+    }
+
+    /** The value as a replica would read it back under a version. Nobody can change the result. */
+    public T copy(T value, int version) {
+        checkArgument(value != null, "expected a %s, got null", name);
+        if (!isMutable && version >= newestVersion) {
+            return value;
+        }
+        try {
+            return decode(encode(value, version));
+        } catch (MalformedStateException e) {
+            throw new IllegalArgumentException(
+                    "expected the constructor of " + name
+                            + " to accept its own fields, and newer ones as zero or empty",
+                    e);
+        }
+    }
+
+    /** Decodes bytes from a trusted state. An unknown field is an error. */
+    @Override
+    public T decode(ByteString bytes) throws MalformedStateException {
+        return read(bytes, new ValueReader(bytes, NEWEST, /* skipsUnknown= */ false, Long.MAX_VALUE));
+    }
+
+    /** Decodes an answer or an event, which f+1 replicas agree on. It skips fields that this code does not have yet. */
+    public T decodeAnswer(ByteString bytes) throws MalformedStateException {
+        return read(bytes, new ValueReader(bytes, NEWEST, /* skipsUnknown= */ true, Long.MAX_VALUE));
+    }
+
+    /**
+     * Decodes bytes from anybody. It accepts only the one encoding that a value has in a version, with at most
+     * {@value #REQUEST_VALUES_MAX} values.
+     */
+    public T decodeRequest(ByteString bytes, int version) throws MalformedStateException {
+        T value = read(bytes, new ValueReader(bytes, version, /* skipsUnknown= */ false, REQUEST_VALUES_MAX));
+        try {
+            if (encode(value, version).equals(bytes)) {
+                return value;
+            }
+        } catch (IllegalArgumentException e) {
+            throw new MalformedStateException("expected a " + name + ": " + e.getMessage(), e);
+        }
+        throw new MalformedStateException("expected the canonical encoding of a " + name);
+    }
+
+    @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
+    private T read(ByteString bytes, ValueReader reader) throws MalformedStateException {
+        try {
+            return (T) reader.whole(shape, bytes.size());
+        } catch (IOException | RuntimeException e) {
+            Invariants.stopUnlessCommon(e);
+            throw new MalformedStateException("expected a " + name + ": " + e.getMessage(), e);
+        }
+    }
+}

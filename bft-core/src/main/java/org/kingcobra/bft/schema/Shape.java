@@ -1,0 +1,104 @@
+package org.kingcobra.bft.schema;
+
+import com.google.protobuf.Message;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * How a Java type maps to Protocol Buffers. Tools walk it to print schemas, convert JSON or draw values.
+ * {@link RecordCodec#shape()} returns it. A shape may contain itself, through a {@link Struct} or a {@link Union}.
+ */
+public sealed interface Shape {
+    /** A scalar of Protocol Buffers. A field with the zero value is left out. */
+    enum Scalar implements Shape {
+        BOOL,
+        INT32,
+        INT64,
+        FLOAT,
+        DOUBLE,
+        STRING,
+        BYTES
+    }
+
+    /**
+     * A Java type that travels as a scalar, such as a {@code UUID} or a {@code ClientId}. It is always written.
+     *
+     * @param fromScalar throws a {@link RuntimeException} for a scalar that stands for no value
+     */
+    record Converted(Class<?> type, Scalar scalar, UnaryOperator<Object> toScalar, UnaryOperator<Object> fromScalar)
+            implements Shape {}
+
+    /**
+     * A Java enum. Each constant travels as its ordinal.
+     *
+     * @param since the first version of each constant
+     */
+    record Enumeration(String name, Class<?> type, List<Enum<?>> constants, List<Integer> since) implements Shape {}
+
+    /** A {@code List}, as a repeated field. Its element is neither a list nor an optional: those are boxed. */
+    record ListOf(Shape element) implements Shape {}
+
+    /** An {@code Optional}, as a field with explicit presence. Its element is boxed as that of a {@link ListOf}. */
+    record OptionalOf(Shape element) implements Shape {}
+
+    /** A message class that {@code protoc} generated. */
+    record Generated(Message prototype) implements Shape {}
+
+    /**
+     * One field of a {@link Struct}.
+     *
+     * @param number its position, from 1
+     * @param since the first version that has it
+     */
+    record Field(String name, int number, Shape shape, int since, UnaryOperator<Object> accessor) {}
+
+    /**
+     * One case of a {@link Union}.
+     *
+     * @param number follows from the name, so the order of a {@code permits} clause does not matter
+     * @param shape a {@link Struct} or an {@link Enumeration}
+     */
+    record Case(String name, int number, Class<?> type, Shape shape, int since) {}
+
+    /**
+     * A message: a record, a {@code Duration}, an {@code Instant}, or a box around one value that is no message itself.
+     *
+     * @param name such as {@code Hold}, {@code market.Offer}, {@code google.protobuf.Duration} or {@code ListOfHold}
+     * @param type the raw Java type of its values
+     * @param isBox whether its only field, {@code value}, is the value itself
+     * @param constructor takes the values of all fields; it throws a {@link RuntimeException} if they are not valid
+     */
+    record Struct(
+            String name,
+            Class<?> type,
+            boolean isBox,
+            Supplier<List<Field>> lazyFields,
+            Function<Object[], Object> constructor)
+            implements Shape {
+        /** By ascending number. */
+        public List<Field> fields() {
+            return lazyFields.get();
+        }
+    }
+
+    /** A sealed interface, as a message with one {@code oneof}. */
+    record Union(String name, Class<?> type, Supplier<List<Case>> lazyCases) implements Shape {
+        /** By ascending name. */
+        public List<Case> cases() {
+            return lazyCases.get();
+        }
+
+        /** The case of a value. */
+        public Case caseOf(Object value) {
+            for (Case each : cases()) {
+                if (each.type().isInstance(value)) {
+                    return each;
+                }
+            }
+            throw new IllegalArgumentException(
+                    "expected a " + name + ", got a " + value.getClass().getName());
+        }
+    }
+}

@@ -1,0 +1,428 @@
+package org.kingcobra.bft.schema;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.reflect.TypeToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Internal;
+import com.google.protobuf.Message;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Converted;
+import org.kingcobra.bft.schema.Shape.Enumeration;
+import org.kingcobra.bft.schema.Shape.Field;
+import org.kingcobra.bft.schema.Shape.Generated;
+import org.kingcobra.bft.schema.Shape.ListOf;
+import org.kingcobra.bft.schema.Shape.OptionalOf;
+import org.kingcobra.bft.schema.Shape.Scalar;
+import org.kingcobra.bft.schema.Shape.Struct;
+import org.kingcobra.bft.schema.Shape.Union;
+
+/** Derives the {@link Shape} of one Java type by reflection, and refuses a type that cannot be deterministic. */
+final class Shapes {
+    /** Limits a decimal's digits and its exponent, so that no request can make arithmetic on it slow. */
+    private static final int DECIMAL_DIGITS_MAX = 1_000;
+
+    /** Cases have numbers above the reserved range of Protocol Buffers, and tags of at most four bytes. */
+    private static final int FIRST_CASE_NUMBER = 20_000;
+
+    private static final int CASE_NUMBERS = (1 << 25) - FIRST_CASE_NUMBER;
+    private static final int TYPES_MAX = 1_000;
+    private static final int NANOS_PER_SECOND = 1_000_000_000;
+
+    private static final ImmutableMap<Class<?>, Shape> BUILT_IN = ImmutableMap.<Class<?>, Shape>builder()
+            .put(Boolean.class, Scalar.BOOL)
+            .put(Integer.class, Scalar.INT32)
+            .put(Long.class, Scalar.INT64)
+            .put(Float.class, Scalar.FLOAT)
+            .put(Double.class, Scalar.DOUBLE)
+            .put(String.class, Scalar.STRING)
+            .put(ByteString.class, Scalar.BYTES)
+            .put(converted(Byte.class, Scalar.INT32, Byte::intValue, Integer::byteValue))
+            .put(converted(Short.class, Scalar.INT32, Short::intValue, Integer::shortValue))
+            .put(converted(Character.class, Scalar.INT32, c -> (int) c, (Integer code) -> (char) (int) code))
+            .put(converted(ClientId.class, Scalar.BYTES, ClientId::key, ClientId::new))
+            .put(converted(Digest.class, Scalar.BYTES, Digest::bytes, Digest::new))
+            .put(converted(UUID.class, Scalar.STRING, UUID::toString, UUID::fromString))
+            .put(converted(LocalDate.class, Scalar.STRING, LocalDate::toString, (String text) -> LocalDate.parse(text)))
+            .put(converted(
+                    BigDecimal.class, Scalar.STRING, value -> bounded(value).toString(), Shapes::decimal))
+            .put(converted(
+                    BigInteger.class,
+                    Scalar.STRING,
+                    value -> bounded(new BigDecimal(value)).toString(),
+                    (String text) -> decimal(text).toBigIntegerExact()))
+            .put(Duration.class, time("Duration", Duration.class, Shapes::secondsAndNanos, Duration::ofSeconds))
+            .put(
+                    Instant.class,
+                    time(
+                            "Timestamp",
+                            Instant.class,
+                            instant -> new long[] {instant.getEpochSecond(), instant.getNano()},
+                            Instant::ofEpochSecond))
+            .buildOrThrow();
+
+    private final Map<TypeToken<?>, Shape> known = new LinkedHashMap<>();
+    private int newestVersion = 1;
+    private boolean isMutable;
+
+    /** The newest version that any part of the derived shapes names. */
+    int newestVersion() {
+        return newestVersion;
+    }
+
+    /** Whether a value may hold a list that its maker can still change, or a message with unknown fields. */
+    boolean isMutable() {
+        return isMutable;
+    }
+
+    /** The shape of a type as a message, boxed if need be. */
+    Shape message(Type type) {
+        TypeToken<?> token = TypeToken.of(type).wrap();
+        Shape shape = of(token, token.getRawType().getSimpleName());
+        since(token.getRawType());
+        return isMessage(shape) ? shape : box(shape, token.getRawType());
+    }
+
+    static boolean isMessage(Shape shape) {
+        return shape instanceof Struct || shape instanceof Union || shape instanceof Generated;
+    }
+
+    /** The name under which a class travels. */
+    static String nameOf(Class<?> type) {
+        if (Message.class.isAssignableFrom(type)) {
+            return prototype(type).getDescriptorForType().getFullName();
+        }
+        Namespace namespace = null;
+        for (Class<?> outer = type; outer != null && namespace == null; outer = outer.getEnclosingClass()) {
+            namespace = outer.getAnnotation(Namespace.class);
+        }
+        if (namespace == null && type.getPackage() != null) {
+            namespace = type.getPackage().getAnnotation(Namespace.class);
+        }
+        checkArgument(
+                namespace == null || namespace.value().matches("[a-z][a-z0-9_]*"),
+                "expected one lower-case word as the namespace of %s",
+                type.getName());
+        return (namespace == null ? "" : namespace.value() + ".") + type.getSimpleName();
+    }
+
+    /** @param where names the field for people, such as {@code Hold.tags} */
+    private Shape of(TypeToken<?> token, String where) {
+        Class<?> raw = token.getRawType();
+        Shape shape = BUILT_IN.containsKey(raw) ? BUILT_IN.get(raw) : known.get(token);
+        if (shape != null) {
+            return shape;
+        }
+        checkArgument(known.size() < TYPES_MAX, "%s refers to more than %s types", where, TYPES_MAX);
+        boolean isConcrete = token.getType() instanceof ParameterizedType
+                || (token.getType() instanceof Class<?> && raw.getTypeParameters().length == 0);
+        if (isConcrete && (raw == List.class || raw == Optional.class)) {
+            TypeToken<?> inner = token.resolveType(raw.getTypeParameters()[0]).wrap();
+            Shape element = of(inner, where);
+            if (element instanceof ListOf || element instanceof OptionalOf) {
+                element = box(element, inner.getRawType());
+            }
+            isMutable |= raw == List.class;
+            return raw == List.class ? new ListOf(element) : new OptionalOf(element);
+        } else if (raw.isEnum()) {
+            return enumeration(raw);
+        } else if (isConcrete && raw.isRecord()) {
+            return struct(token);
+        } else if (raw.isInterface() && raw.isSealed()) {
+            return union(token);
+        } else if (Message.class.isAssignableFrom(raw) && raw != Message.class) {
+            isMutable = true;
+            checkNoMaps(prototype(raw).getDescriptorForType(), new TreeSet<>());
+            return new Generated(prototype(raw));
+        }
+        throw new IllegalArgumentException(
+                where + " has the type " + token.getType().getTypeName() + ", " + advice(raw, isConcrete));
+    }
+
+    private static String advice(Class<?> raw, boolean isConcrete) {
+        if (Map.class.isAssignableFrom(raw) || Set.class.isAssignableFrom(raw)) {
+            return "whose order may differ between replicas: use a List, or a map of the service";
+        } else if (raw.isArray()) {
+            return "which can be changed: use " + (raw == byte[].class ? "a ByteString" : "a List");
+        } else if (raw == Void.class) {
+            return "which has no value: use Answer.Done";
+        } else if (!isConcrete) {
+            return "which does not say what it holds: name its type arguments, in a record if need be";
+        } else if (raw.getPackageName().equals("java.time")) {
+            return "which is not supported: use an Instant, a Duration or a LocalDate";
+        } else if (Collection.class.isAssignableFrom(raw)) {
+            return "which is not supported: declare it as a List";
+        }
+        return "which cannot be replicated: use a record, an enum, a sealed interface, a List, an Optional, a number, "
+                + "a String or a generated protobuf message";
+    }
+
+    private Struct struct(TypeToken<?> token) {
+        Class<?> raw = token.getRawType();
+        RecordComponent[] components = raw.getRecordComponents();
+        List<Field> fields = new ArrayList<>();
+        List<Field> view = Collections.unmodifiableList(fields);
+        Constructor<?> constructor = canonicalConstructor(raw);
+        Struct struct = new Struct(
+                nameOf(raw) + typeArguments(token.getType()),
+                raw,
+                /* isBox= */ false,
+                () -> view,
+                values -> reflectively(() -> constructor.newInstance(values)));
+        known.put(token, struct);
+        for (RecordComponent component : components) {
+            String where = raw.getSimpleName() + "." + component.getName();
+            Shape shape = of(token.resolveType(component.getGenericType()).wrap(), where);
+            int since = since(component);
+            checkArgument(
+                    fields.isEmpty() || since >= fields.get(fields.size() - 1).since(),
+                    "%s follows a field of a later version: put new fields last, and mark each with @Since",
+                    where);
+            checkArgument(
+                    since == 1 || Values.zeroOf(shape) != null,
+                    "%s is new in version %s, so older records lack it: make it an Optional",
+                    where,
+                    since);
+            Method accessor = accessible(component.getAccessor(), raw);
+            fields.add(new Field(
+                    component.getName(),
+                    fields.size() + 1,
+                    shape,
+                    since,
+                    value -> notNull(reflectively(() -> accessor.invoke(value)), where)));
+        }
+        return struct;
+    }
+
+    private static Object notNull(@Nullable Object value, String where) {
+        checkArgument(value != null, "%s is null: use an Optional for a value that may be absent", where);
+        return value;
+    }
+
+    /** {@code OfOffer} for {@code Page<Offer>}. */
+    private static String typeArguments(Type type) {
+        return type instanceof ParameterizedType generic
+                ? Arrays.stream(generic.getActualTypeArguments())
+                        .map(each -> TypeToken.of(each).getRawType().getSimpleName() + typeArguments(each))
+                        .collect(Collectors.joining("And", "Of", ""))
+                : "";
+    }
+
+    private Union union(TypeToken<?> token) {
+        List<Case> cases = new ArrayList<>();
+        List<Case> view = Collections.unmodifiableList(cases);
+        Union union = new Union(nameOf(token.getRawType()), token.getRawType(), () -> view);
+        known.put(token, union);
+        for (Class<?> type : leaves(token.getRawType()).distinct().toList()) {
+            String name = type.getSimpleName();
+            checkArgument(
+                    type.isRecord() || type.isEnum(),
+                    "%s permits %s, which is neither a record nor an enum",
+                    union.name(),
+                    type.getName());
+            int number = FIRST_CASE_NUMBER + Math.floorMod(sha256Prefix(name), CASE_NUMBERS);
+            for (Case other : cases) {
+                checkArgument(
+                        other.number() != number,
+                        "%s and %s would travel under one number in %s: rename one of them",
+                        other.type().getName(),
+                        type.getName(),
+                        union.name());
+            }
+            cases.add(new Case(name, number, type, of(TypeToken.of(type), name), since(type)));
+        }
+        cases.sort(Comparator.comparing(Case::name));
+        return union;
+    }
+
+    private static int sha256Prefix(String name) {
+        return Digest.of(ByteString.copyFromUtf8(name))
+                .bytes()
+                .asReadOnlyByteBuffer()
+                .getInt();
+    }
+
+    private static Stream<Class<?>> leaves(Class<?> type) {
+        return type.isInterface() && type.isSealed()
+                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(Shapes::leaves)
+                : Stream.of(type);
+    }
+
+    private Enumeration enumeration(Class<?> type) {
+        List<Enum<?>> constants = Arrays.stream(type.getEnumConstants())
+                .<Enum<?>>map(constant -> (Enum<?>) constant)
+                .toList();
+        List<Integer> since = constants.stream()
+                .map(constant -> since(reflectively(() -> type.getDeclaredField(constant.name()))))
+                .toList();
+        checkArgument(
+                !since.isEmpty() && since.get(0) == 1 && Comparators.isInOrder(since, Comparator.naturalOrder()),
+                "expected %s to begin with a constant without @Since, and to have its newest constants last",
+                type.getSimpleName());
+        return new Enumeration(nameOf(type), type, constants, since);
+    }
+
+    private int since(AnnotatedElement element) {
+        Since since = element.getAnnotation(Since.class);
+        int version = since == null ? 1 : since.value();
+        checkArgument(version >= 1, "expected a version from 1 in the @Since of %s, got %s", element, version);
+        newestVersion = Math.max(newestVersion, version);
+        return version;
+    }
+
+    private static Struct box(Shape shape, Class<?> type) {
+        List<Field> fields = List.of(new Field("value", 1, shape, 1, value -> value));
+        boolean isContainer = shape instanceof ListOf || shape instanceof OptionalOf;
+        String name = shortName(shape) + (isContainer ? "" : "Value");
+        return new Struct(name, type, /* isBox= */ true, () -> fields, values -> values[0]);
+    }
+
+    private static String shortName(Shape shape) {
+        if (shape instanceof Scalar scalar) {
+            return scalar.name().charAt(0) + scalar.name().substring(1).toLowerCase(Locale.ROOT);
+        } else if (shape instanceof Converted converted) {
+            return converted.type().getSimpleName();
+        } else if (shape instanceof Enumeration enumeration) {
+            return enumeration.type().getSimpleName();
+        } else if (shape instanceof ListOf list) {
+            return "ListOf" + shortName(list.element());
+        } else if (shape instanceof OptionalOf optional) {
+            return "OptionalOf" + shortName(optional.element());
+        } else if (shape instanceof Generated generated) {
+            return generated.prototype().getDescriptorForType().getName();
+        }
+        String name = shape instanceof Union union ? union.name() : ((Struct) shape).name();
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    @SuppressWarnings("unchecked") // Each caller has checked that the class is a Message.
+    private static Message prototype(Class<?> type) {
+        return Internal.getDefaultInstance((Class<? extends Message>) type);
+    }
+
+    private static void checkNoMaps(Descriptor message, Set<String> seen) {
+        if (!seen.add(message.getFullName())) {
+            return;
+        }
+        for (FieldDescriptor field : message.getFields()) {
+            checkArgument(
+                    !field.isMapField(),
+                    "%s is a map, whose order may differ between replicas: use a repeated field",
+                    field.getFullName());
+            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                checkNoMaps(field.getMessageType(), seen);
+            }
+        }
+    }
+
+    private static Constructor<?> canonicalConstructor(Class<?> record) {
+        Class<?>[] types = Arrays.stream(record.getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new);
+        return accessible(reflectively(() -> record.getDeclaredConstructor(types)), record);
+    }
+
+    private static <T extends AccessibleObject> T accessible(T member, Class<?> record) {
+        checkArgument(
+                member.trySetAccessible(),
+                "%s cannot be read: add 'opens %s to org.kingcobra.bft;' to module-info.java",
+                record.getName(),
+                record.getPackageName());
+        return member;
+    }
+
+    private interface Reflective<T> {
+        T call() throws ReflectiveOperationException;
+    }
+
+    private static <T> T reflectively(Reflective<T> call) {
+        try {
+            return call.call();
+        } catch (InvocationTargetException e) {
+            Throwable cause = requireNonNull(e.getCause());
+            Throwables.throwIfUnchecked(cause);
+            throw new IllegalArgumentException(cause);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("expected the members that every record and enum has", e);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // A scalar's Java type follows from its constant.
+    private static <T, S> Map.Entry<Class<?>, Shape> converted(
+            Class<T> type, Scalar scalar, Function<T, S> to, Function<S, T> from) {
+        return Map.entry(
+                type, new Converted(type, scalar, value -> to.apply(type.cast(value)), base -> from.apply((S) base)));
+    }
+
+    private static BigDecimal decimal(String text) {
+        checkArgument(text.length() <= 2 * DECIMAL_DIGITS_MAX, "expected at most %s digits", DECIMAL_DIGITS_MAX);
+        return bounded(new BigDecimal(text));
+    }
+
+    private static BigDecimal bounded(BigDecimal value) {
+        checkArgument(
+                value.precision() <= DECIMAL_DIGITS_MAX && Math.abs((long) value.scale()) <= DECIMAL_DIGITS_MAX,
+                "expected a number whose digits and scale are at most %s",
+                DECIMAL_DIGITS_MAX);
+        return value;
+    }
+
+    /** In Protocol Buffers both parts of a duration have one sign. In Java the nanoseconds are never negative. */
+    private static long[] secondsAndNanos(Duration duration) {
+        return duration.isNegative() && duration.getNano() > 0
+                ? new long[] {duration.getSeconds() + 1, duration.getNano() - (long) NANOS_PER_SECOND}
+                : new long[] {duration.getSeconds(), duration.getNano()};
+    }
+
+    private static <T> Struct time(
+            String name, Class<T> type, Function<T, long[]> parts, BiFunction<Long, Long, T> of) {
+        List<Field> fields = List.of(
+                new Field("seconds", 1, Scalar.INT64, 1, value -> parts.apply(type.cast(value))[0]),
+                new Field("nanos", 2, Scalar.INT32, 1, value -> (int) parts.apply(type.cast(value))[1]));
+        return new Struct(
+                "google.protobuf." + name,
+                type,
+                /* isBox= */ false,
+                () -> fields,
+                values -> of.apply((Long) values[0], (long) (Integer) values[1]));
+    }
+}

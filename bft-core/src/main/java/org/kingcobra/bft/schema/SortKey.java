@@ -1,0 +1,64 @@
+package org.kingcobra.bft.schema;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key with bytes that sort as the key does. Records sort field by field, and scalars in their natural order. An empty
+ * optional or a shorter list comes first. Enums sort by ordinal, and the cases of a sealed interface by name.
+ * {@link KeyCodec} makes them.
+ */
+public final class SortKey<K> implements Comparable<SortKey<K>> {
+    private final byte[] bytes;
+    private final @Nullable K key;
+
+    SortKey(byte[] bytes, @Nullable K key) {
+        this.bytes = bytes;
+        this.key = key;
+    }
+
+    /** The key. A bound that stands for a prefix has none. */
+    public K key() {
+        return requireNonNull(key);
+    }
+
+    /** The first bound after this key. */
+    public SortKey<K> next() {
+        return new SortKey<>(Arrays.copyOf(bytes, bytes.length + 1), null);
+    }
+
+    /** The first bound after all keys that begin with this prefix; empty if no key can follow them. */
+    public Optional<SortKey<K>> afterPrefix() {
+        for (int length = bytes.length; length > 0; length--) {
+            if (bytes[length - 1] != -1) {
+                byte[] after = Arrays.copyOf(bytes, length);
+                after[length - 1]++;
+                return Optional.of(new SortKey<>(after, null));
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public int compareTo(SortKey<K> other) {
+        return Arrays.compareUnsigned(bytes, other.bytes);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof SortKey<?> that && Arrays.equals(bytes, that.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(bytes);
+    }
+
+    @Override
+    public String toString() {
+        return String.valueOf(key);
+    }
+}

@@ -1,0 +1,208 @@
+package org.kingcobra.bft.schema;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Utf8;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Converted;
+import org.kingcobra.bft.schema.Shape.Enumeration;
+import org.kingcobra.bft.schema.Shape.Field;
+import org.kingcobra.bft.schema.Shape.ListOf;
+import org.kingcobra.bft.schema.Shape.OptionalOf;
+import org.kingcobra.bft.schema.Shape.Scalar;
+import org.kingcobra.bft.schema.Shape.Struct;
+import org.kingcobra.bft.schema.Shape.Union;
+
+/** Writes the one encoding of a value: fields by number, zero values left out, lists packed, the shortest varints. */
+final class ValueWriter {
+    private static final int INITIAL_BYTES = 96;
+
+    private final int version;
+    private byte[] bytes = new byte[INITIAL_BYTES];
+    private int size;
+    private int depth;
+
+    private ValueWriter(int version) {
+        this.version = version;
+    }
+
+    /** Fields of a later version are left out. */
+    static ByteString write(Shape message, Object value, int version) {
+        ValueWriter writer = new ValueWriter(version);
+        writer.message(message, value);
+        return ByteString.copyFrom(writer.bytes, 0, writer.size);
+    }
+
+    private void message(Shape shape, Object value) {
+        checkArgument(++depth <= Values.DEPTH_MAX, "expected records nested at most %s deep", Values.DEPTH_MAX);
+        if (shape instanceof Struct struct) {
+            for (Field field : struct.fields()) {
+                if (field.since() <= version) {
+                    field(field, field.accessor().apply(value));
+                }
+            }
+        } else if (shape instanceof Union union) {
+            Case chosen = union.caseOf(value);
+            checkSince(chosen.since(), chosen.name());
+            tagged(chosen.number(), chosen.shape(), value);
+        } else {
+            checkPlain((Message) value, depth);
+            raw(((Message) value).toByteArray());
+        }
+        depth--;
+    }
+
+    private void field(Field field, Object value) {
+        if (field.shape() instanceof OptionalOf optional) {
+            ((Optional<?>) value).ifPresent(present -> tagged(field.number(), optional.element(), present));
+        } else if (field.shape() instanceof ListOf list) {
+            list(field, list.element(), (List<?>) value);
+        } else if (!value.equals(Values.zeroOf(field.shape()))) {
+            tagged(field.number(), field.shape(), value);
+        }
+    }
+
+    private void list(Field field, Shape element, List<?> values) {
+        if (values.isEmpty()) {
+            return;
+        }
+        boolean isPacked = Values.isPacked(element);
+        int start = 0;
+        if (isPacked) {
+            tag(field.number(), WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            start = beginLength();
+        }
+        for (Object each : values) {
+            checkArgument(each != null, "the list %s holds null: use an Optional", field.name());
+            if (!isPacked) {
+                tag(field.number(), WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            }
+            value(element, each);
+        }
+        if (isPacked) {
+            endLength(start);
+        }
+    }
+
+    private void tagged(int number, Shape shape, Object value) {
+        tag(number, Values.wireTypeOf(shape));
+        value(shape, value);
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The ordinal is the number on the wire.
+    private void value(Shape shape, Object value) {
+        if (shape instanceof Scalar scalar) {
+            scalar(scalar, value);
+        } else if (shape instanceof Converted converted) {
+            scalar(converted.scalar(), converted.toScalar().apply(value));
+        } else if (shape instanceof Enumeration enumeration) {
+            int ordinal = ((Enum<?>) value).ordinal();
+            checkSince(enumeration.since().get(ordinal), value);
+            varint(ordinal);
+        } else {
+            int start = beginLength();
+            message(shape, value);
+            endLength(start);
+        }
+    }
+
+    private void scalar(Scalar scalar, Object value) {
+        switch (scalar) {
+            case BOOL -> varint((Boolean) value ? 1 : 0);
+            case INT32 -> varint((Integer) value);
+            case INT64 -> varint((Long) value);
+            case FLOAT -> fixed(Float.floatToIntBits((Float) value), Float.BYTES); // All NaNs have one encoding.
+            case DOUBLE -> fixed(Double.doubleToLongBits((Double) value), Double.BYTES);
+            case STRING -> {
+                varint(Utf8.encodedLength((String) value)); // It throws for half of a surrogate pair.
+                raw(((String) value).getBytes(StandardCharsets.UTF_8));
+            }
+            case BYTES -> {
+                ByteString content = (ByteString) value;
+                varint(content.size());
+                reserve(content.size());
+                content.copyTo(bytes, size);
+                size += content.size();
+            }
+        }
+    }
+
+    private void checkSince(int since, Object what) {
+        checkArgument(since <= version, "%s is new in version %s, but version %s is in force", what, since, version);
+    }
+
+    /** A parser keeps fields that it does not know, and two replicas may know different ones. */
+    private static void checkPlain(Message message, int depth) {
+        checkArgument(
+                depth <= Values.DEPTH_MAX && message.getUnknownFields().asMap().isEmpty(),
+                "expected a %s without unknown fields, nested at most %s deep",
+                message.getDescriptorForType().getName(),
+                Values.DEPTH_MAX);
+        message.getAllFields().forEach((field, value) -> {
+            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                (field.isRepeated() ? (List<?>) value : List.of(value))
+                        .forEach(inner -> checkPlain((Message) inner, depth + 1));
+            }
+        });
+    }
+
+    private void tag(int number, int wireType) {
+        varint(((long) number << 3) | wireType);
+    }
+
+    /** Leaves one byte for a length, which is enough for most. */
+    private int beginLength() {
+        reserve(1);
+        return size++;
+    }
+
+    private void endLength(int start) {
+        int length = size - start - 1;
+        int more = CodedOutputStream.computeUInt32SizeNoTag(length) - 1;
+        reserve(more);
+        if (more > 0) {
+            System.arraycopy(bytes, start + 1, bytes, start + 1 + more, length);
+        }
+        size = start;
+        varint(length);
+        size += length;
+    }
+
+    private void varint(long value) {
+        reserve(CodedOutputStream.computeUInt64SizeNoTag(value));
+        long rest = value;
+        for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+            bytes[size++] = (byte) (rest | 0x80);
+        }
+        bytes[size++] = (byte) rest;
+    }
+
+    private void fixed(long bits, int count) {
+        reserve(count);
+        for (int i = 0; i < count; i++) {
+            bytes[size++] = (byte) (bits >>> (Byte.SIZE * i));
+        }
+    }
+
+    private void raw(byte[] content) {
+        reserve(content.length);
+        System.arraycopy(content, 0, bytes, size, content.length);
+        size += content.length;
+    }
+
+    private void reserve(int more) {
+        int needed = Math.addExact(size, more);
+        if (needed > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(needed, 2 * bytes.length));
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package org.kingcobra.bft.service;
+
+import java.util.Optional;
+import org.kingcobra.bft.schema.RecordCodec;
+
+/**
+ * One thing that a typed service declares, for tools that print schemas or draw requests.
+ *
+ * @param name of the type, or of the map or cell
+ * @param since the first version that has it
+ * @param type a request's, event's or timer's own type, a map's keys, or a cell's value
+ * @param result a request's answer, or a map's values
+ */
+public record Declaration(Kind kind, String name, int since, RecordCodec<?> type, Optional<RecordCodec<?>> result) {
+    /** The methods of {@link Definition}. */
+    public enum Kind {
+        COMMAND,
+        QUERY,
+        TIMER,
+        EVENT,
+        MAP,
+        CELL
+    }
+
+    /** The newest version that this declaration or its types name. */
+    int newestVersion() {
+        return Math.max(
+                Math.max(since, type.newestVersion()),
+                result.map(RecordCodec::newestVersion).orElse(since));
+    }
+}

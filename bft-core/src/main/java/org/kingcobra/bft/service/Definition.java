@@ -1,0 +1,206 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.Message;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Since;
+import org.kingcobra.bft.service.Declaration.Kind;
+import org.kingcobra.bft.state.Leases;
+import org.kingcobra.bft.state.StateSpace;
+
+/**
+ * What a typed service declares in its constructor: its state, and a handler for each command, query and timer.
+ *
+ * <pre>{@code
+ * Counter(Definition service) {
+ *     ServiceCell<Long> count = service.cell("count", Long.class, 0L);
+ *     service.command(Add.class, (add, call) -> count.update(old -> old + add.amount()));
+ *     service.query(Total.class, total -> count.get());
+ * }
+ * }</pre>
+ *
+ * <p>Every replica runs the handlers, so they must be deterministic: all state lives in maps and cells, and the only clock
+ * is {@link Invocation#now()}. Each command is atomic. A refusal or an exception undoes its writes, timers and events, in
+ * every service that it has called.
+ *
+ * <p>Each method throws an {@link IllegalArgumentException} for a type that {@link RecordCodec} does not list, and an
+ * {@link IllegalStateException} once the constructor has returned.
+ */
+public final class Definition {
+    /** The capacity of a service that names none. */
+    public static final long DEFAULT_CAPACITY_BYTES = 512L << 20;
+
+    private final TypedService service;
+    private final int since;
+
+    Definition(TypedService service, int since) {
+        this.service = service;
+        this.since = since;
+    }
+
+    /**
+     * Declares what a later version adds. Until all replicas run that version, its requests are refused as unknown, and its
+     * maps and cells ignore writes. A handler takes the place of an earlier version's handler for the same type.
+     * Fields, constants and events are marked with {@link Since}.
+     */
+    public Definition since(int version) {
+        checkArgument(version >= Mount.FIRST_VERSION, "expected a version from 1, got %s", version);
+        service.hasVersion(version);
+        return new Definition(service, version);
+    }
+
+    /** A sorted map. A record is a compound key, which sorts field by field. */
+    public <K, V> ServiceMap<K, V> map(String name, Class<K> keys, Class<V> values) {
+        RecordCodec<K> keyCodec = RecordCodec.of(keys);
+        RecordCodec<V> valueCodec = RecordCodec.of(values);
+        declareState(new Declaration(Kind.MAP, name, since, keyCodec, Optional.of(valueCodec)));
+        return new ServiceMap<>(service.state(), name, since, keyCodec, valueCodec);
+    }
+
+    /**
+     * A map for entries that strangers create. Each entry has an owner, counts against a limit, and lapses when it is unused.
+     *
+     * @param onRemoval is called when an entry has lapsed or has made room for another one
+     */
+    public <K, V> LeasedMap<K, V> leasedMap(
+            String name,
+            Class<K> keys,
+            Class<V> values,
+            Leases.Terms terms,
+            BiConsumer<LeasedMap.Removed<K, V>, Invocation> onRemoval) {
+        ServiceMap<K, V> entries = map(name, keys, values);
+        LeasedMap<K, V> leased =
+                new LeasedMap<>(entries, new Leases<>(space(), name, entries.keyCodec(), terms), onRemoval);
+        service.add(leased);
+        return leased;
+    }
+
+    /** One value. */
+    public <V> ServiceCell<V> cell(String name, Class<V> type, V initial) {
+        RecordCodec<V> codec = RecordCodec.of(type);
+        declareState(new Declaration(Kind.CELL, name, since, codec, Optional.empty()));
+        return new ServiceCell<>(service.state(), name, since, codec, initial);
+    }
+
+    private void declareState(Declaration declaration) {
+        checkArgument(
+                declaration.name().matches("[A-Za-z][A-Za-z0-9._-]*"),
+                "expected a name of letters, digits, '.', '_' and '-', got '%s'",
+                declaration.name());
+        service.declare(declaration);
+    }
+
+    /** Handles a command, and returns its answer. */
+    public <C extends Command<R>, R> void command(Class<C> type, BiFunction<C, Invocation, R> handler) {
+        handle(Kind.COMMAND, type, Optional.of(NamedRequest.answerCodec(type)), handler);
+    }
+
+    /** Handles a command that is a generated protobuf message. */
+    public <C extends Message, R> void command(Class<C> type, Class<R> answer, BiFunction<C, Invocation, R> handler) {
+        handle(Kind.COMMAND, type, Optional.of(RecordCodec.of(answer)), handler);
+    }
+
+    /** Handles a command that has nothing to answer. */
+    public <C extends Command<Done>> void action(Class<C> type, BiConsumer<C, Invocation> handler) {
+        handle(Kind.COMMAND, type, Optional.of(NamedRequest.answerCodec(type)), done(handler));
+    }
+
+    /**
+     * Answers a query. The handler must not write, and knows neither the client nor the time. It refuses by throwing a
+     * {@link RefusedException}.
+     */
+    public <Q extends Query<R>, R> void query(Class<Q> type, Function<Q, R> handler) {
+        handle(Kind.QUERY, type, Optional.of(NamedRequest.answerCodec(type)), (query, unused) -> handler.apply(query));
+    }
+
+    /**
+     * Handles the timers that {@link Invocation#after} sets with a value of this class. Each timer is atomic by itself, and
+     * runs as the client whose command set it. A refusal undoes and ends it. An exception undoes it and is logged; the timer
+     * then fires again after a second, and after twice as long each further time, up to about an hour.
+     */
+    public <T> void timer(Class<T> type, BiConsumer<T, Invocation> handler) {
+        handle(Kind.TIMER, type, Optional.empty(), done(handler));
+    }
+
+    /** Declares an event that the service publishes. That checks its type at the start, and adds it to the schema. */
+    public void event(Class<?> type) {
+        RecordCodec<?> codec = RecordCodec.of(type);
+        service.declare(
+                new Declaration(Kind.EVENT, codec.name(), Math.max(since, codec.since()), codec, Optional.empty()));
+    }
+
+    /**
+     * Listens to the events that typed services publish, and to those that services with lower tags emit. The listener
+     * runs at the end of the command that caused the event. Its refusal or exception undoes that whole command.
+     */
+    public <E> void on(Class<E> type, BiConsumer<E, Invocation> listener) {
+        service.listen(type, since, (event, call) -> listener.accept(type.cast(event), call));
+    }
+
+    /**
+     * Sets how many bytes the service's maps and timers may take, in place of {@link #DEFAULT_CAPACITY_BYTES}. An entry
+     * counts as its encoding and about 200 bytes, and is charged to the client that created or last enlarged it. A client
+     * may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused as
+     * {@link HostStatus#STORAGE_QUOTA_EXHAUSTED}. Every replica needs about this much heap for a full service.
+     */
+    public void capacity(long bytes) {
+        checkArgument(bytes > 0, "expected a capacity of at least 1 byte, got %s", bytes);
+        service.checkDefining();
+        service.state().quota().setCapacity(since, bytes);
+    }
+
+    /** The version in force. Only handlers may ask, because the constructor runs before it is known. */
+    public int version() {
+        return space().version();
+    }
+
+    /**
+     * Counts work beside reading and writing the state, such as a long computation, before it is done. A step is about 20 ns.
+     * A command or query that needs more than about two million steps is refused as {@link HostStatus#TOO_MUCH_WORK}.
+     */
+    public void spend(long steps) {
+        space().work().spend(steps);
+    }
+
+    /** The space of the service, for collections with a layout of their own. Their bytes are not charged. */
+    public StateSpace space() {
+        return service.state().space();
+    }
+
+    /** The typed view of a command that reaches this service in another way, such as from a {@link Service} above it. */
+    public Invocation invocation(Ordered command, Context context) {
+        return new Invocation(service, command, context);
+    }
+
+    private <T> void handle(
+            Kind kind, Class<T> type, Optional<RecordCodec<?>> answer, BiFunction<T, Invocation, ?> handler) {
+        checkArgument(
+                !type.isInterface(), "expected a handler for each record of %s, not for the interface", type.getName());
+        RecordCodec<T> codec = RecordCodec.of(type);
+        service.handle(
+                new Declaration(kind, codec.name(), Math.max(since, codec.since()), codec, answer),
+                (value, call) -> handler.apply(type.cast(value), call));
+    }
+
+    private static <T> BiFunction<T, Invocation, Done> done(BiConsumer<T, Invocation> handler) {
+        return (value, call) -> {
+            handler.accept(value, call);
+            return Done.DONE;
+        };
+    }
+}

@@ -1,0 +1,139 @@
+package org.kingcobra.bft.service;
+
+import com.google.common.math.LongMath;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+
+/** The command, timer or event at hand, and all that its handler may do beside using its own state. Do not keep it. */
+public final class Invocation {
+    private final TypedService service;
+    private final Ordered command;
+    private final Context context;
+
+    Invocation(TypedService service, Ordered command, Context context) {
+        this.service = service;
+        this.command = command;
+        this.context = context;
+    }
+
+    /** The client that signed the command. In a timer, it is the client whose command set the timer. */
+    public ClientId client() {
+        return command.client();
+    }
+
+    /** The group's agreed time. It is the same on every replica, and never goes back. */
+    public Instant now() {
+        return Instant.EPOCH.plus(command.agreedTimeMicros(), ChronoUnit.MICROS);
+    }
+
+    /** As {@link #now()}, in microseconds since the epoch. */
+    public long nowMicros() {
+        return command.agreedTimeMicros();
+    }
+
+    /** A number from 1 that this service has not used before. A command that is undone gives its numbers back. */
+    public long nextId() {
+        return service.nextId();
+    }
+
+    /**
+     * Refuses the command unless the condition holds. The client gets the name of the reason, which is any enum constant.
+     *
+     * @throws RefusedException to end the handler
+     */
+    public void require(boolean condition, Enum<?> reason) {
+        RefusedException.unless(condition, reason);
+    }
+
+    /** As {@link #require(boolean, Enum)}, with an explanation for people. */
+    public void require(boolean condition, Enum<?> reason, String explanation) {
+        RefusedException.unless(condition, reason, explanation);
+    }
+
+    /**
+     * Sets a timer in agreed time, which survives restarts. It fires once, with the first clock reading at or after its
+     * time, in the handler that {@link Definition#timer} declares for the value's class.
+     *
+     * @throws IllegalArgumentException if there is no such handler
+     */
+    public TimerId after(Duration delay, Object value) {
+        return service.timers().set(LongMath.saturatedAdd(nowMicros(), micros(delay)), value, client());
+    }
+
+    /** As {@link #after}, at a moment. */
+    public TimerId at(Instant time, Object value) {
+        return service.timers().set(micros(Duration.ofSeconds(time.getEpochSecond(), time.getNano())), value, client());
+    }
+
+    private static long micros(Duration duration) {
+        return TimeUnit.MICROSECONDS.convert(duration); // It saturates.
+    }
+
+    /** Ends a timer. Nothing happens if it has fired already. */
+    public void cancel(TimerId timer) {
+        service.timers().cancel(timer);
+    }
+
+    /** Sends an event to the listeners of all typed services, and to clients' {@link Client#on} once the command stands. */
+    public void publish(Object event) {
+        publish("", event);
+    }
+
+    /** As {@link #publish(Object)}, for the clients that subscribe to one subject, such as an account. */
+    public void publish(String subject, Object event) {
+        RecordCodec<Object> codec = RecordCodec.ofValue(event);
+        int version = service.state().version();
+        if (service.sinceOfEvent(codec) <= version) {
+            Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
+            context.publish(NamedRequest.topic(type, subject), service.state().encode(codec, event));
+            context.broadcast(codec.copy(event, version));
+        }
+    }
+
+    /** Reports an event to the services with higher tags only. It need not be a record, and no client sees it. */
+    public void emit(DomainEvent event) {
+        context.emit(event);
+    }
+
+    /**
+     * Calls a typed service within this command, as the same client. This is how a command moves coins.
+     *
+     * @throws RefusedException if that service refuses. Unless the handler catches it, the whole command is refused alike
+     */
+    public <R> R call(Request<R> request) {
+        Reply reply = context.forward(NamedRequest.TAG, NamedRequest.payloadOf(request));
+        return NamedRequest.answer(request, reply).orThrow();
+    }
+
+    /**
+     * Another service's object, whose public methods run within this command.
+     *
+     * @throws IllegalStateException if no such service is in force
+     */
+    public <S> S service(Class<S> type) {
+        return context.service(type);
+    }
+
+    /** The command at its place in the order, with its signed envelope. In a timer, the envelope is the clock reading's. */
+    public Ordered ordered() {
+        return command;
+    }
+
+    /** The untyped context, for calls to a {@link Service} that brings its own bytes. */
+    public Context context() {
+        return context;
+    }
+}

@@ -1,0 +1,115 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.SortKey;
+import org.kingcobra.bft.state.Leases;
+import org.kingcobra.bft.state.Leases.Admission;
+
+/**
+ * A map whose entries clients hold on lease, by the rules of {@link Leases}: each has an owner, their number is bounded,
+ * and an unused one lapses. {@link Definition#leasedMap} makes it.
+ */
+public final class LeasedMap<K, V> {
+    /**
+     * An entry that has ended without its owner's command.
+     *
+     * @param hasLapsed true if it was unused for too long, false if it made room for an owner with more at stake
+     */
+    public record Removed<K, V>(K key, V value, ClientId owner, boolean hasLapsed) {}
+
+    private final ServiceMap<K, V> entries;
+
+    private final Leases<SortKey<K>> leases;
+    private final BiConsumer<Removed<K, V>, Invocation> onRemoval;
+
+    LeasedMap(ServiceMap<K, V> entries, Leases<SortKey<K>> leases, BiConsumer<Removed<K, V>, Invocation> onRemoval) {
+        this.entries = entries;
+        this.leases = leases;
+        this.onRemoval = onRemoval;
+    }
+
+    /**
+     * Adds an entry that the calling client owns. Another owner's entry may have to make room.
+     *
+     * @param ownerHasTooMany the reason to refuse if the client has as many entries as one may have
+     * @param full the reason to refuse if no entry yields to this client
+     * @throws IllegalArgumentException if the key has an entry
+     */
+    public void open(K key, V value, Invocation call, Enum<?> ownerHasTooMany, Enum<?> full) {
+        checkArgument(!entries.contains(key), "%s has an entry already: ask contains() first", key);
+        if (!entries.admitsWrite()) {
+            return;
+        }
+        Leases.Outcome<SortKey<K>> outcome =
+                leases.open(entries.sortKey(key), call.client(), call.nowMicros(), call.context()::stake);
+        call.require(outcome.admission() != Admission.QUOTA_EXHAUSTED, ownerHasTooMany);
+        call.require(outcome.admission() != Admission.FULL, full);
+        outcome.displaced()
+                .ifPresent(displaced ->
+                        removed(displaced.key(), outcome.formerOwner().orElseThrow(), false, call));
+        entries.put(key, value);
+    }
+
+    /**
+     * Changes the value of an entry. That does not count as {@link #use}.
+     *
+     * @throws IllegalArgumentException if the key has no entry
+     */
+    public void replace(K key, V value) {
+        checkArgument(entries.contains(key), "%s has no entry: open() adds one", key);
+        entries.put(key, value);
+    }
+
+    /** Notes that an entry is in use, which keeps it from lapsing. Nothing happens if there is none. */
+    public void use(K key, Invocation call) {
+        leases.use(entries.sortKey(key), call.nowMicros());
+    }
+
+    /** Removes an entry without calling the listener, and returns its value if there was one. */
+    public Optional<V> remove(K key) {
+        Optional<V> old = entries.remove(key);
+        old.ifPresent(unused -> leases.close(entries.sortKey(key)));
+        return old;
+    }
+
+    public Optional<V> get(K key) {
+        return entries.get(key);
+    }
+
+    /** As {@link ServiceMap#require}. */
+    public V require(K key, Enum<?> reason) {
+        return entries.require(key, reason);
+    }
+
+    public boolean contains(K key) {
+        return entries.contains(key);
+    }
+
+    public Optional<ClientId> owner(K key) {
+        return leases.owner(entries.sortKey(key));
+    }
+
+    /** All entries, to read. Remove them with {@link #remove}, not through this view. */
+    public MapRange<K, V> all() {
+        return entries;
+    }
+
+    /** The entry that has been unused for longest, if it has lapsed. */
+    Optional<K> nextLapsed(long nowMicros) {
+        return leases.lapsed(nowMicros, 1).stream().findFirst().map(SortKey::key);
+    }
+
+    void lapse(K key, Invocation call) {
+        ClientId owner = owner(key).orElseThrow();
+        leases.close(entries.sortKey(key));
+        removed(key, owner, true, call);
+    }
+
+    private void removed(K key, ClientId owner, boolean hasLapsed, Invocation call) {
+        entries.remove(key).ifPresent(value -> onRemoval.accept(new Removed<>(key, value, owner, hasLapsed), call));
+    }
+}

@@ -1,0 +1,174 @@
+package org.kingcobra.bft.service;
+
+import com.google.protobuf.ByteString;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.schema.KeyCodec;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.SortKey;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.WorkMeter;
+
+/**
+ * A replicated, sorted map of a typed service. {@link Definition#map} makes it. It keeps immutable copies of its keys and
+ * values, in the order that {@link SortKey} describes. As a {@link MapRange}, it is the range of all its entries.
+ */
+public final class ServiceMap<K, V> extends MapRange<K, V> {
+    /**
+     * A value with what it is charged.
+     *
+     * @param account see {@link StorageQuota#account()}
+     * @param valueBytes the size of the value's encoding
+     */
+    record Stored<V>(V value, long account, int valueBytes) {}
+
+    private final ServiceState state;
+    private final String name;
+    private final int since;
+    private final RecordCodec<K> keys;
+    private final RecordCodec<V> values;
+    private final KeyCodec<K> keyCodec;
+    private final ReplicatedMap<SortKey<K>, Stored<V>> entries;
+
+    ServiceMap(ServiceState state, String name, int since, RecordCodec<K> keys, RecordCodec<V> values) {
+        super(null, null, /* isReversed= */ false);
+        this.state = state;
+        this.name = name;
+        this.since = since;
+        this.keys = keys;
+        this.values = values;
+        this.keyCodec = new KeyCodec<>(keys);
+        this.entries = state.space().map(name, keyCodec, new StoredCodec<>(values));
+    }
+
+    public Optional<V> get(K key) {
+        return Optional.ofNullable(entries.view().get(sortKey(key))).map(Stored::value);
+    }
+
+    public V getOrDefault(K key, V otherwise) {
+        return get(key).orElse(otherwise);
+    }
+
+    /**
+     * The value under a key.
+     *
+     * @throws RefusedException with this reason if there is none
+     */
+    public V require(K key, Enum<?> reason) {
+        return get(key).orElseThrow(() -> new RefusedException(reason));
+    }
+
+    public boolean contains(K key) {
+        return entries.contains(sortKey(key));
+    }
+
+    /**
+     * Adds or replaces an entry.
+     *
+     * @throws RefusedException if the client's share of the {@link Definition#capacity} is used up
+     * @throws IllegalArgumentException if the key or value cannot be encoded, such as one with a null field
+     */
+    public void put(K key, V value) {
+        if (!state.admitsWrite(name, since)) {
+            return;
+        }
+        int version = state.versionFor(since);
+        int keyBytes = state.encode(keys, key, version).size();
+        int valueBytes = state.encode(values, value, version).size();
+        V kept = values.copy(value, version);
+        SortKey<K> sortKey = sortKey(key);
+        long account = charge(entries.view().get(sortKey), keyBytes, valueBytes, version);
+        entries.put(sortKey, new Stored<>(kept, account, valueBytes));
+    }
+
+    /** An entry passes to the writer's account only when it grows, so nobody can enlarge another client's charge. */
+    private long charge(@Nullable Stored<V> old, int keyBytes, int valueBytes, int version) {
+        StorageQuota quota = state.quota();
+        int before = old == null ? 0 : StorageQuota.chargedBytes(keyBytes + old.valueBytes());
+        int after = StorageQuota.chargedBytes(keyBytes + valueBytes);
+        if (old != null && after <= before) {
+            if (after < before) {
+                quota.book(old.account(), after - before);
+            }
+            return old.account();
+        }
+        long account = quota.account();
+        quota.require(
+                account, old != null && old.account() == account ? after - before : after, after - before, version);
+        if (old != null) {
+            quota.book(old.account(), -before);
+        }
+        quota.book(account, after);
+        return account;
+    }
+
+    /** Replaces the value under a key, or the initial value if there is none, by a function of it. Returns the new value. */
+    public V update(K key, V initial, UnaryOperator<V> change) {
+        V changed = change.apply(getOrDefault(key, initial));
+        put(key, changed);
+        return changed;
+    }
+
+    /** Removes an entry, and returns its value if there was one. */
+    public Optional<V> remove(K key) {
+        SortKey<K> sortKey = sortKey(key);
+        Stored<V> old = state.admitsWrite(name, since) ? entries.view().get(sortKey) : null;
+        if (old == null) {
+            return Optional.empty();
+        }
+        int keyBytes = state.encode(keys, key, state.versionFor(since)).size();
+        state.quota().book(old.account(), -StorageQuota.chargedBytes(keyBytes + old.valueBytes()));
+        entries.remove(sortKey);
+        return Optional.of(old.value());
+    }
+
+    /** The number of entries. It costs nothing. */
+    @Override
+    public int size() {
+        return entries.size();
+    }
+
+    @Override
+    ServiceMap<K, V> map() {
+        return this;
+    }
+
+    SortKey<K> sortKey(K key) {
+        return keyCodec.of(key, Math.max(since, state.versionFor(since)));
+    }
+
+    KeyCodec<K> keyCodec() {
+        return keyCodec;
+    }
+
+    NavigableMap<SortKey<K>, Stored<V>> view() {
+        return entries.view();
+    }
+
+    WorkMeter work() {
+        return state.space().work();
+    }
+
+    boolean admitsWrite() {
+        return state.admitsWrite(name, since);
+    }
+
+    /** The account in eight bytes, then the value. */
+    private record StoredCodec<V>(RecordCodec<V> values) implements Codec<Stored<V>> {
+        @Override
+        public ByteString encode(Stored<V> stored) {
+            return Codec.LONG.encode(stored.account()).concat(values.encode(stored.value()));
+        }
+
+        @Override
+        public Stored<V> decode(ByteString bytes) throws MalformedStateException {
+            long account = Codec.LONG.decode(bytes.substring(0, Math.min(Long.BYTES, bytes.size())));
+            return new Stored<>(values.decode(bytes.substring(Long.BYTES)), account, bytes.size() - Long.BYTES);
+        }
+    }
+}

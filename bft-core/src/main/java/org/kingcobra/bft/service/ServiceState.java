@@ -1,0 +1,76 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.protobuf.ByteString;
+import java.util.function.Supplier;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.StateSpace;
+
+/** What the maps, cells and timers of one typed service share: its space, its version, and the charges for writing. */
+final class ServiceState {
+    /** Encoding or decoding a value costs a step for this many bytes. */
+    static final int BYTES_PER_STEP = 4;
+
+    private final StateSpace space;
+    private final StorageQuota quota;
+    private boolean isDefining = true;
+    private boolean isReadOnly;
+
+    ServiceState(StateSpace space) {
+        this.space = space;
+        this.quota = new StorageQuota(space);
+    }
+
+    StateSpace space() {
+        return space;
+    }
+
+    StorageQuota quota() {
+        return quota;
+    }
+
+    boolean isDefining() {
+        return isDefining;
+    }
+
+    void endDefinition() {
+        isDefining = false;
+    }
+
+    int version() {
+        return space.version();
+    }
+
+    /** The version under which a collection is used. The constructor fills a collection as its first version has it. */
+    int versionFor(int since) {
+        return isDefining ? since : space.version();
+    }
+
+    /** Whether a write to a collection takes effect: it does not before the collection's version. */
+    boolean admitsWrite(String collection, int since) {
+        checkState(!isReadOnly, "a query has tried to change %s: make it a Command", collection);
+        return versionFor(since) >= since;
+    }
+
+    <T> T readOnly(Supplier<T> query) {
+        boolean before = isReadOnly;
+        isReadOnly = true;
+        try {
+            return query.get();
+        } finally {
+            isReadOnly = before;
+        }
+    }
+
+    /** Encodes a value in the version in force, and charges for it. */
+    <T> ByteString encode(RecordCodec<T> codec, T value) {
+        return encode(codec, value, version());
+    }
+
+    <T> ByteString encode(RecordCodec<T> codec, T value, int version) {
+        ByteString bytes = codec.encode(value, version);
+        space.work().spend(1L + bytes.size() / BYTES_PER_STEP);
+        return bytes;
+    }
+}

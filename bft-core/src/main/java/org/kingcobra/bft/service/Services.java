@@ -1,0 +1,70 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.CaseFormat;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.function.Function;
+import org.kingcobra.bft.Dispatcher;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.StateSpace;
+
+/** Mounts typed services. A factory is usually a constructor reference, such as {@code Inventory::new}. */
+public final class Services {
+    /** The library's own services have lower tags, so a user's service hears their events. */
+    private static final int FIRST_DERIVED_TAG = 1 << 10;
+
+    private static final int DERIVED_TAGS = 1 << 30;
+
+    private Services() {}
+
+    /**
+     * Mounts a service under the name of its class: {@code TicketOffice} becomes {@code ticket-office}. The group records
+     * the name. After renaming the class, pass the old name to {@link #mount(String, Function)}.
+     *
+     * @throws IllegalArgumentException if a type of the service cannot be replicated; the message names the field
+     */
+    public static Mount mount(Function<Definition, ?> factory) {
+        Class<?> type = dryRun(factory).implementation().getClass();
+        String name = CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, type.getSimpleName());
+        checkArgument(
+                name.matches("[a-z][a-z0-9-]*"),
+                "%s gives no name to a service: call Services.mount(name, factory)",
+                type.getName());
+        return mount(name, factory);
+    }
+
+    /** As {@link #mount(Function)}, under a lower-case name. The tag follows from the name. */
+    public static Mount mount(String name, Function<Definition, ?> factory) {
+        int hash = Digest.of(ByteString.copyFromUtf8(name))
+                .bytes()
+                .asReadOnlyByteBuffer()
+                .getInt();
+        return mount(FIRST_DERIVED_TAG + Math.floorMod(hash, DERIVED_TAGS), name, factory);
+    }
+
+    /** As {@link #mount(String, Function)}, at a chosen place in the order of services. */
+    public static Mount mount(int tag, String name, Function<Definition, ?> factory) {
+        return new Mount(tag, name, space -> define(space, factory))
+                .withVersions(Mount.FIRST_VERSION, dryRun(factory).newestVersion());
+    }
+
+    /** Makes one replica's instance of a service, with its state in a space. */
+    public static Dispatcher define(StateSpace space, Function<Definition, ?> factory) {
+        return new TypedService(space, factory);
+    }
+
+    /** All that a mounted service declares, in the order of its declarations; empty unless it is a typed service. */
+    public static List<Declaration> declarations(Mount mount) {
+        return mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof TypedService typed
+                ? typed.declarations()
+                : List.of();
+    }
+
+    private static TypedService dryRun(Function<Definition, ?> factory) {
+        return new TypedService(new StateSpace("the service", new Journal()), factory);
+    }
+}

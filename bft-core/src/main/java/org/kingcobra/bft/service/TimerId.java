@@ -1,0 +1,12 @@
+package org.kingcobra.bft.service;
+
+import org.kingcobra.bft.schema.Namespace;
+
+/**
+ * Names a timer, for {@link Invocation#cancel}. A service may store it.
+ *
+ * @param dueMicros agreed time, in microseconds since the epoch
+ * @param number counted by the service; timers that are due together fire in this order
+ */
+@Namespace("kingcobra")
+public record TimerId(long dueMicros, long number) {}

@@ -1,0 +1,301 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.Dispatcher;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Declaration.Kind;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.WorkMeter;
+
+/**
+ * One replica's instance of a typed service: it decodes, charges and dispatches. If the author's object is a {@link Service}
+ * too, that one gets the payloads that are sent to the tag, as the ledger does for its transfers.
+ */
+final class TypedService implements Dispatcher {
+    /** Decoding small fields costs most, and {@link RecordCodec#REQUEST_VALUES_MAX} bounds their number. */
+    private static final int DENSE_REQUEST_BYTES = 1 << 17;
+
+    private static final int REQUEST_STEPS = 64;
+    private static final int STEPS_PER_DENSE_BYTE = 2;
+    /** One clock reading begins no further timer after this much work, and likewise no further lapse. */
+    private static final long DUE_STEPS_MAX = 1 << 20;
+
+    private record Handler(Declaration declaration, BiFunction<Object, Invocation, ?> function) {}
+
+    private record Listener(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {}
+
+    private final ServiceState state;
+    private final ServiceTimers timers;
+    private final ReplicatedCell<Long> lastId;
+    private final List<Declaration> declarations = new ArrayList<>();
+    /** By name, then by first version. */
+    private final Map<String, NavigableMap<Integer, Handler>> requests = new LinkedHashMap<>();
+
+    private final Map<String, NavigableMap<Integer, Handler>> timerHandlers = new LinkedHashMap<>();
+    private final Map<String, Integer> eventVersions = new LinkedHashMap<>();
+    private final List<Listener> listeners = new ArrayList<>();
+    private final List<LeasedMap<?, ?>> leasedMaps = new ArrayList<>();
+    private final Object implementation;
+    private final Service untyped;
+    private int newestVersion = Mount.FIRST_VERSION;
+
+    TypedService(StateSpace space, Function<Definition, ?> factory) {
+        state = new ServiceState(space);
+        timers = new ServiceTimers(this, state);
+        lastId = space.cell("$id", Codec.LONG, 0L);
+        implementation = requireNonNull(
+                factory.apply(new Definition(this, Mount.FIRST_VERSION)), "expected the factory to return the service");
+        untyped = implementation instanceof Service own
+                ? own
+                : (command, context) -> Reply.malformed("expected a named request, as Client.call sends it");
+        state.endDefinition();
+    }
+
+    void checkDefining() {
+        checkState(state.isDefining(), "expected every declaration in the service's constructor, not in a handler");
+    }
+
+    void hasVersion(int version) {
+        checkDefining();
+        newestVersion = Math.max(newestVersion, version);
+    }
+
+    void declare(Declaration declaration) {
+        hasVersion(declaration.newestVersion());
+        declarations.add(declaration);
+        if (declaration.kind() == Kind.EVENT) {
+            eventVersions.merge(declaration.name(), declaration.since(), Math::min);
+        }
+    }
+
+    void handle(Declaration declaration, BiFunction<Object, Invocation, ?> function) {
+        declare(declaration);
+        Handler other = (declaration.kind() == Kind.TIMER ? timerHandlers : requests)
+                .computeIfAbsent(declaration.name(), unused -> new TreeMap<>())
+                .put(declaration.since(), new Handler(declaration, function));
+        checkArgument(other == null, "%s has two handlers in version %s", declaration.name(), declaration.since());
+    }
+
+    void listen(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {
+        checkDefining();
+        listeners.add(new Listener(type, since, consumer));
+    }
+
+    void add(LeasedMap<?, ?> map) {
+        leasedMaps.add(map);
+    }
+
+    ServiceState state() {
+        return state;
+    }
+
+    ServiceTimers timers() {
+        return timers;
+    }
+
+    List<Declaration> declarations() {
+        return List.copyOf(declarations);
+    }
+
+    int newestVersion() {
+        return newestVersion;
+    }
+
+    long nextId() {
+        lastId.set(lastId.get() + 1);
+        return lastId.get();
+    }
+
+    int sinceOfEvent(RecordCodec<?> event) {
+        checkArgument(
+                event.newestVersion() <= newestVersion,
+                "the event %s names version %s: declare it with service.event(...)",
+                event.name(),
+                event.newestVersion());
+        return eventVersions.getOrDefault(event.name(), event.since());
+    }
+
+    boolean hasTimerInForce(String name) {
+        checkArgument(timerHandlers.containsKey(name), "%s has no handler: declare one with service.timer(...)", name);
+        return inForce(timerHandlers, name) != null;
+    }
+
+    private @Nullable Handler inForce(Map<String, NavigableMap<Integer, Handler>> handlers, String name) {
+        NavigableMap<Integer, Handler> versions = handlers.get(name);
+        Map.Entry<Integer, Handler> newest = versions == null ? null : versions.floorEntry(state.version());
+        return newest == null ? null : newest.getValue();
+    }
+
+    @Override
+    public Object implementation() {
+        return implementation;
+    }
+
+    @Override
+    public Set<String> requestNames() {
+        return Collections.unmodifiableSet(requests.keySet());
+    }
+
+    @Override
+    public boolean handles(String name) {
+        return inForce(requests, name) != null;
+    }
+
+    @Override
+    public Reply call(NamedRequest request, Ordered command, Context context) {
+        Handler handler = requireNonNull(inForce(requests, request.name()));
+        return handler.declaration().kind() == Kind.QUERY
+                ? ask(request)
+                : answer(handler, request, new Invocation(this, command, context));
+    }
+
+    @Override
+    @SuppressWarnings("NullAway") // The handler of a query takes no invocation.
+    public Reply ask(NamedRequest query) {
+        Handler handler = requireNonNull(inForce(requests, query.name()));
+        return handler.declaration().kind() == Kind.QUERY
+                ? state.readOnly(() -> answer(handler, query, null))
+                : Reply.refused(HostStatus.NOT_READABLE, query.name() + " is a command");
+    }
+
+    /** The charge and the refusal follow from the bytes and the version alone, so all releases agree on them. */
+    @SuppressWarnings("unchecked") // The handler returns the declared type.
+    private Reply answer(Handler handler, NamedRequest request, Invocation call) {
+        int size = request.body().size();
+        work().spend(REQUEST_STEPS
+                + (long) STEPS_PER_DENSE_BYTE * Math.min(size, DENSE_REQUEST_BYTES)
+                + size / ServiceState.BYTES_PER_STEP);
+        Object decoded;
+        try {
+            decoded = handler.declaration().type().decodeRequest(request.body(), state.version());
+        } catch (MalformedStateException e) {
+            return Reply.malformed("expected a valid " + request.name() + " as version " + state.version() + " of "
+                    + state.space().name() + " has it, in its canonical encoding");
+        }
+        Object result = handler.function().apply(decoded, call);
+        checkState(result != null, "the handler of %s has returned null: answer with an Optional", request.name());
+        return Reply.done(state.encode(
+                (RecordCodec<Object>) handler.declaration().result().orElseThrow(), result));
+    }
+
+    Reply runTimer(String name, ByteString body, Ordered cause, Context context) {
+        Handler handler = inForce(timerHandlers, name);
+        checkState(handler != null, "the timer %s has no handler any more: declare it again", name);
+        try {
+            work().spend(REQUEST_STEPS + body.size() / ServiceState.BYTES_PER_STEP);
+            var unused = handler.function()
+                    .apply(handler.declaration().type().decode(body), new Invocation(this, cause, context));
+            return Reply.DONE;
+        } catch (MalformedStateException e) {
+            throw new IllegalStateException("the stored timer " + name + " does not fit its record any more", e);
+        }
+    }
+
+    /** The timer's record, for the log. */
+    String describeTimer(String name, ByteString body) {
+        Handler handler = inForce(timerHandlers, name);
+        try {
+            return handler == null
+                    ? name
+                    : handler.declaration().type().decode(body).toString();
+        } catch (MalformedStateException e) {
+            return name;
+        }
+    }
+
+    @Override
+    public void hear(Object event, Ordered cause, Context context) {
+        for (Listener listener : listeners) {
+            if (listener.type().isInstance(event) && listener.since() <= state.version()) {
+                work().spend(REQUEST_STEPS);
+                listener.consumer().accept(event, new Invocation(this, cause, context));
+            }
+        }
+    }
+
+    @Override
+    public Reply on(DomainEvent event, Ordered cause, Context context) {
+        hear(event, cause, context);
+        return untyped.on(event, cause, context);
+    }
+
+    @Override
+    public void onTime(Ordered cause, Context context) {
+        untyped.onTime(cause, context);
+        timers.fire(cause, context, budget());
+        BooleanSupplier hasBudget = budget();
+        leasedMaps.forEach(map -> lapse(map, cause, context, hasBudget));
+    }
+
+    private BooleanSupplier budget() {
+        long stepsBefore = work().stepsLeft();
+        return () -> stepsBefore - work().stepsLeft() < DUE_STEPS_MAX;
+    }
+
+    /** An entry whose listener refuses or throws stays, and counts as used. So it does not block the others. */
+    private <K> void lapse(LeasedMap<K, ?> map, Ordered reading, Context context, BooleanSupplier hasBudget) {
+        Optional<K> lapsed = map.nextLapsed(reading.agreedTimeMicros());
+        while (lapsed.isPresent() && hasBudget.getAsBoolean()) {
+            K key = lapsed.get();
+            Ordered cause = reading.as(map.owner(key).orElseThrow());
+            Reply reply = context.attempt(cause, () -> "the lapse of " + key, own -> {
+                work().spend(REQUEST_STEPS);
+                map.lapse(key, new Invocation(this, cause, own));
+                return Reply.DONE;
+            });
+            if (!reply.effective()) {
+                map.use(key, new Invocation(this, cause, context));
+            }
+            lapsed = map.nextLapsed(reading.agreedTimeMicros());
+        }
+    }
+
+    @Override
+    public Reply apply(Ordered command, Context context) {
+        return untyped.apply(command, context);
+    }
+
+    @Override
+    public Reply read(ByteString query) {
+        return untyped.read(query);
+    }
+
+    @Override
+    public long deposit(ClientId client) {
+        return untyped.deposit(client);
+    }
+
+    private WorkMeter work() {
+        return state.space().work();
+    }
+}
