@@ -1,5 +1,6 @@
 package org.kingcobra.bft;
 
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -7,6 +8,16 @@ import java.util.Set;
  * no application implements this interface.
  */
 public interface Dispatcher extends Service {
+    /**
+     * What the types of one request, event, timer or collection look like from a version on.
+     *
+     * @param name such as {@code Reserve} or {@code map stock}
+     */
+    record Fingerprint(String name, int since, long hash) {}
+
+    /** One fingerprint for each declaration and each version that changes it, ascending by name and then by version. */
+    List<Fingerprint> schema();
+
     /** The object that the service's author wrote. */
     Object implementation();
 

@@ -9,6 +9,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -103,6 +106,17 @@ public final class RecordCodec<T> implements Codec<T> {
     /** The newest version that any {@link Since} within the type names, or 1. */
     public int newestVersion() {
         return newestVersion;
+    }
+
+    /** The versions in which this type's encoding changes, ascending from 1. */
+    public SortedSet<Integer> versions() {
+        return Stream.concat(Stream.of(1), parts().stream().flatMap(Fingerprints::versionsOf))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** A digest of the type as a version has it: the names, order and types of all fields, constants and cases within it. */
+    public Digest fingerprint(int version) {
+        return Fingerprints.of(shape, version);
     }
 
     /** This type's shape and all shapes within it, each once. */

@@ -1,6 +1,10 @@
 package org.kingcobra.bft.service;
 
+import com.google.protobuf.ByteString;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
@@ -20,6 +24,29 @@ public record Declaration(Kind kind, String name, int since, RecordCodec<?> type
         EVENT,
         MAP,
         CELL
+    }
+
+    /** Names it in messages. Commands and queries share one namespace. */
+    String label() {
+        return kind == Kind.COMMAND || kind == Kind.QUERY ? name : kind.name().toLowerCase(Locale.ROOT) + " " + name;
+    }
+
+    /** Its first version, and the later ones in which one of its types changes. */
+    Stream<Integer> versions() {
+        return Stream.concat(Stream.of(type), result.stream())
+                .flatMap(codec -> codec.versions().stream())
+                .map(version -> Math.max(version, since));
+    }
+
+    long fingerprint(int version) {
+        return Digest.hasher()
+                .add(ByteString.copyFromUtf8(kind.name()))
+                .add(type.fingerprint(version))
+                .add(result.map(codec -> codec.fingerprint(version)).orElse(Digest.ZERO))
+                .digest()
+                .bytes()
+                .asReadOnlyByteBuffer()
+                .getLong();
     }
 
     /** The newest version that this declaration or its types name. */

@@ -7,13 +7,16 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -154,6 +157,18 @@ final class TypedService implements Dispatcher {
         NavigableMap<Integer, Handler> versions = handlers.get(name);
         Map.Entry<Integer, Handler> newest = versions == null ? null : versions.floorEntry(state.version());
         return newest == null ? null : newest.getValue();
+    }
+
+    @Override
+    public List<Fingerprint> schema() {
+        SortedSet<Fingerprint> schema =
+                new TreeSet<>(Comparator.comparing(Fingerprint::name).thenComparingInt(Fingerprint::since));
+        declarations.stream()
+                .sorted(Comparator.comparingInt(Declaration::since).reversed()) // A later handler's types go first.
+                .forEach(each -> each.versions()
+                        .forEach(version ->
+                                schema.add(new Fingerprint(each.label(), version, each.fingerprint(version)))));
+        return List.copyOf(schema);
     }
 
     @Override

@@ -221,7 +221,15 @@ public final class ServiceHarness {
 
     /** A second harness that starts from this one's snapshot; both have equal roots, or this throws. */
     public ServiceHarness restoredCopy() {
-        ServiceHarness copy = new ServiceHarness(mounts);
+        return restoredCopy(mounts.toArray(Mount[]::new));
+    }
+
+    /**
+     * As {@link #restoredCopy()}, with the mounts of another release. After a {@link #switchTo}, it throws as a replica does
+     * whose code does not fit the versions in force.
+     */
+    public ServiceHarness restoredCopy(Mount... release) {
+        ServiceHarness copy = with(release);
         try {
             copy.host.restore(host.snapshot());
         } catch (MalformedStateException e) {

@@ -65,14 +65,16 @@ final class MountedServices {
             checkArgument(names.add(mount.name()), "two services are named %s", mount.name());
             StateSpace space = new StateSpace(mount.name(), journal);
             Service service = mount.factory().apply(space);
-            byTag.put(mount.tag(), new Mounted(ServiceRange.of(mount, space.seal()), space, service));
+            byTag.put(
+                    mount.tag(),
+                    new Mounted(ServiceRange.of(mount, space.seal(), ServiceSchema.of(service)), space, service));
         }
         all = ImmutableSortedMap.copyOfSorted(byTag);
         checkUniqueRequestNames(all.values());
         ranges = all.values().stream().map(Mounted::range).toList();
         checkArgument(
                 ServiceRange.encodeAll(ranges).getSerializedSize() <= ServiceVersions.ANNOUNCEMENT_BYTES_MAX,
-                "expected services whose names and collection names take at most %s bytes in all",
+                "expected services whose names, collection names and request names take at most %s bytes in all",
                 ServiceVersions.ANNOUNCEMENT_BYTES_MAX);
     }
 
@@ -176,6 +178,10 @@ final class MountedServices {
                             ? "only version "
                             : "versions " + own.range.oldest() + " to ")
                     + own.range.newest();
+        }
+        if (!own.range.schema().matches(wanted.schema(), wanted.newest())) {
+            return "this replica's code for that version "
+                    + own.range.schema().differenceFrom(wanted.schema(), wanted.newest());
         }
         return "this replica does not declare its collections "
                 + Sets.difference(wanted.collections(), own.range.collections());

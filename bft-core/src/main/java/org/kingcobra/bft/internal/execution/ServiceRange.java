@@ -19,21 +19,28 @@ import org.kingcobra.bft.model.Digest;
  * @param collections the names that its factory declares
  */
 record ServiceRange(
-        int tag, String name, Digest configuration, int oldest, int newest, ImmutableSortedSet<String> collections) {
+        int tag,
+        String name,
+        Digest configuration,
+        int oldest,
+        int newest,
+        ImmutableSortedSet<String> collections,
+        ServiceSchema schema) {
     ServiceRange {
         checkArgument(
                 tag >= Mount.FIRST_TAG && oldest >= Mount.FIRST_VERSION && newest >= oldest,
                 "expected a tag and ascending versions from 1");
     }
 
-    static ServiceRange of(Mount mount, List<String> collections) {
+    static ServiceRange of(Mount mount, List<String> collections, ServiceSchema schema) {
         return new ServiceRange(
                 mount.tag(),
                 mount.name(),
                 Digest.of(mount.configuration()),
                 mount.oldestVersion(),
                 mount.newestVersion(),
-                ImmutableSortedSet.copyOf(collections));
+                ImmutableSortedSet.copyOf(collections),
+                schema);
     }
 
     boolean isSameService(ServiceRange other) {
@@ -45,17 +52,23 @@ record ServiceRange(
         return isSameService(other)
                 && oldest <= other.oldest
                 && newest >= other.newest
-                && collections.containsAll(other.collections);
+                && collections.containsAll(other.collections)
+                && schema.matches(other.schema, other.newest);
     }
 
     /** The same range without the versions after this one. */
     ServiceRange upTo(int version) {
-        return new ServiceRange(tag, name, configuration, oldest, Math.min(version, newest), collections);
+        return new ServiceRange(tag, name, configuration, oldest, Math.min(version, newest), collections, schema);
     }
 
     /** One version of the same service, with these collections. */
     ServiceRange at(int version, ImmutableSortedSet<String> required) {
-        return new ServiceRange(tag, name, configuration, version, version, required);
+        return new ServiceRange(tag, name, configuration, version, version, required, schema.at(version));
+    }
+
+    /** The same service with the schema that another announcement has. */
+    ServiceRange withSchemaOf(ServiceRange other) {
+        return new ServiceRange(tag, name, configuration, oldest, newest, collections, other.schema);
     }
 
     /** The same range, with the collections that both have. */
@@ -66,7 +79,8 @@ record ServiceRange(
                 configuration,
                 oldest,
                 newest,
-                ImmutableSortedSet.copyOf(Sets.intersection(collections, other.collections)));
+                ImmutableSortedSet.copyOf(Sets.intersection(collections, other.collections)),
+                schema);
     }
 
     ServiceProto encode() {
@@ -77,6 +91,7 @@ record ServiceRange(
                 .setOldestVersion(oldest)
                 .setNewestVersion(newest)
                 .addAllCollections(collections)
+                .addAllSchema(schema.encode())
                 .build();
     }
 
@@ -88,7 +103,8 @@ record ServiceRange(
                 new Digest(service.getConfiguration()),
                 service.getOldestVersion(),
                 service.getNewestVersion(),
-                ImmutableSortedSet.copyOf(service.getCollectionsList()));
+                ImmutableSortedSet.copyOf(service.getCollectionsList()),
+                ServiceSchema.decode(service.getSchemaList()));
     }
 
     static AnnouncementProto encodeAll(List<ServiceRange> services) {

@@ -209,10 +209,13 @@ final class ServiceVersions {
         }
     }
 
-    /** A version of the service under this tag. A service in force keeps its name, its configuration and its collections. */
+    /** A version of the service under this tag. A service in force keeps its name, its configuration and its collections,
+     * and takes the announced schema. */
     private ServiceRange wanted(ServiceRange announced, int version) {
         return table().find(announced.tag())
-                .map(current -> current.service().at(version, current.service().collections()))
+                .map(current -> current.service()
+                        .withSchemaOf(announced)
+                        .at(version, current.service().collections()))
                 .orElseGet(() -> announced.at(version, ImmutableSortedSet.of()));
     }
 

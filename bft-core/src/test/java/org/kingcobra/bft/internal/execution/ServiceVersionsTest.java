@@ -264,7 +264,8 @@ class ServiceVersionsTest {
     void announcementsOfClientsAndMalformedOnesChangeNothing() {
         beginWithTheOldRelease();
         expect(HostStatus.NOT_A_REPLICA, group.order(CLIENT, host(NEW).announcement()));
-        ServiceProto valid = ServiceRange.of(OLD, List.of()).encode();
+        ServiceProto valid =
+                ServiceRange.of(OLD, List.of(), new ServiceSchema(List.of())).encode();
         for (List<ServiceProto> services : List.of(
                 List.of(valid, valid),
                 List.of(valid.toBuilder().setTag(0).build()),

@@ -1,0 +1,166 @@
+package org.kingcobra.bft.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.Since;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+@SuppressWarnings("SameNameButDifferent") // Each release has its own records, under the same names.
+class TypedUpgradeTest {
+    static final class Old {
+        enum Colour {
+            RED,
+            GREEN
+        }
+
+        record Note(String text, Colour colour) {}
+
+        record Write(String key, Note note) implements Command<Note> {}
+
+        Old(Definition service) {
+            ServiceMap<String, Note> notes = service.map("notes", String.class, Note.class);
+            service.command(Write.class, (write, call) -> {
+                notes.put(write.key(), write.note());
+                return write.note();
+            });
+        }
+    }
+
+    /** Its handler asks for no version, although it uses all that version 2 adds. */
+    static final class New {
+        enum Colour {
+            RED,
+            GREEN,
+            @Since(2)
+            BLUE
+        }
+
+        record Note(String text, Colour colour, @Since(2) Optional<ClientId> author) {}
+
+        record Write(String key, Note note) implements Command<Note> {}
+
+        record Count(String key) implements Query<Long> {}
+
+        @Since(2)
+        record Written(String key) {}
+
+        record Fade(String key) {}
+
+        New(Definition service) {
+            ServiceMap<String, Note> notes = service.map("notes", String.class, Note.class);
+            ServiceMap<String, Long> counts = service.since(2).map("counts", String.class, Long.class);
+            service.since(2).query(Count.class, count -> counts.getOrDefault(count.key(), 0L));
+            service.since(2).timer(Fade.class, (fade, call) -> notes.remove(fade.key()));
+            service.command(Write.class, (write, call) -> {
+                Note signed = new Note(write.note().text(), write.note().colour(), Optional.of(call.client()));
+                notes.put(write.key(), signed);
+                counts.update(write.key(), 0L, old -> old + 1);
+                call.after(Duration.ofDays(1), new Fade(write.key()));
+                call.publish(new Written(write.key()));
+                return signed;
+            });
+        }
+    }
+
+    static final class Careless {
+        enum Colour {
+            GREEN,
+            RED
+        }
+
+        record Note(String text, Colour colour) {}
+
+        record Write(String key, Note note) implements Command<Note> {}
+
+        record Erase(String key) implements Command<Done> {}
+
+        Careless(Definition service) {
+            ServiceMap<String, Note> notes = service.map("notes", String.class, Note.class);
+            service.command(Write.class, (write, call) -> write.note());
+            service.action(Erase.class, (erase, call) -> notes.remove(erase.key()));
+        }
+    }
+
+    private static final Mount OLD = Services.mount("notes", Old::new);
+    private static final Mount NEW = Services.mount("notes", New::new);
+    private static final Identity ALICE = ServiceHarness.identity("alice");
+
+    private static ServiceHarness inFirstVersion(Mount mount) {
+        ServiceHarness harness = ServiceHarness.with(mount);
+        harness.switchTo(mount.tag(), 1);
+        return harness;
+    }
+
+    private static New.Write write(New.Colour colour, Optional<ClientId> author) {
+        return new New.Write("k", new New.Note("text", colour, author));
+    }
+
+    @Test
+    void newCodeBehavesAsTheOldUntilItsVersionIsInForce() {
+        ServiceHarness older = inFirstVersion(OLD);
+        ServiceHarness newer = older.restoredCopy(NEW);
+        List<String> statuses = new ArrayList<>();
+        for (Request<?> request : List.of(
+                write(New.Colour.GREEN, Optional.empty()),
+                write(New.Colour.BLUE, Optional.empty()),
+                write(New.Colour.RED, Optional.of(ALICE.id())),
+                new New.Count("k"))) {
+            Reply reply = older.execute(ALICE, NamedRequest.TAG, NamedRequest.payloadOf(request));
+            assertEquals(reply, newer.execute(ALICE, NamedRequest.TAG, NamedRequest.payloadOf(request)));
+            statuses.add(reply.statusName());
+        }
+        assertEquals(List.of("DONE", "MALFORMED_COMMAND", "MALFORMED_COMMAND", "UNKNOWN_REQUEST"), statuses);
+        assertEquals(older.stateRoots().get("notes"), newer.stateRoots().get("notes"));
+        assertEquals(List.of(), newer.events());
+    }
+
+    @Test
+    void afterTheSwitchNewAndOldClientsBothWork() {
+        ServiceHarness harness = inFirstVersion(NEW);
+        harness.switchTo(NEW.tag(), 2);
+        Client alice = harness.client(ALICE);
+        assertEquals(
+                Optional.of(ALICE.id()),
+                alice.call(write(New.Colour.BLUE, Optional.empty())).author());
+        Old.Note note = new Old.Note("old", Old.Colour.GREEN);
+        assertEquals(note, alice.call(new Old.Write("k", note)));
+        assertEquals(2, alice.call(new New.Count("k")));
+        assertEquals(2, harness.events().size());
+    }
+
+    @Test
+    void newCodeTakesOverTheStateOfTheOld() {
+        ServiceHarness older = inFirstVersion(OLD);
+        older.client(ALICE).call(new Old.Write("k", new Old.Note("old", Old.Colour.GREEN)));
+        ServiceHarness newer = older.restoredCopy(NEW);
+        newer.switchTo(NEW.tag(), 2);
+        assertEquals(0, newer.client(ALICE).call(new New.Count("k")));
+    }
+
+    @Test
+    void codeThatChangesWithoutAVersionDoesNotStartAndSaysWhatChanged() {
+        ServiceHarness older = inFirstVersion(OLD);
+        String message = assertThrows(
+                        RuntimeException.class, () -> older.restoredCopy(Services.mount("notes", Careless::new)))
+                .toString();
+        assertTrue(message.contains("adds Erase (declare it after service.since(2))"), message);
+        assertTrue(message.contains("has other records in Write, map notes"), message);
+    }
+}
