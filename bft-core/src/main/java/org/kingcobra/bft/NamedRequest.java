@@ -58,6 +58,19 @@ public record NamedRequest(String name, ByteString body) {
         }
     }
 
+    /** The request that a payload holds, if it is a valid one of this class. */
+    public static <T> Optional<T> decode(ByteString payload, Class<T> type) {
+        RecordCodec<T> codec = RecordCodec.of(type);
+        Optional<NamedRequest> named = decode(payload).filter(request -> request.name.equals(codec.name()));
+        try {
+            return named.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(codec.decodeRequest(named.get().body, RecordCodec.NEWEST));
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
+    }
+
     /** The codec of the answers to a class of requests. */
     public static RecordCodec<?> answerCodec(Class<?> request) {
         return ANSWERS.get(request);

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
@@ -47,10 +48,16 @@ public final class Definition {
 
     private final TypedService service;
     private final int since;
+    private final Consumer<Invocation> guard;
 
     Definition(TypedService service, int since) {
+        this(service, since, call -> {});
+    }
+
+    private Definition(TypedService service, int since, Consumer<Invocation> guard) {
         this.service = service;
         this.since = since;
+        this.guard = guard;
     }
 
     /**
@@ -61,7 +68,15 @@ public final class Definition {
     public Definition since(int version) {
         checkArgument(version >= Mount.FIRST_VERSION, "expected a version from 1, got %s", version);
         service.hasVersion(version);
-        return new Definition(service, version);
+        return new Definition(service, version, guard);
+    }
+
+    /**
+     * Declares commands that pass a check before their handlers run, such as of the client's permission. The check refuses
+     * with {@link Invocation#require}. Queries, timers and listeners are not checked.
+     */
+    public Definition guardedBy(Consumer<Invocation> check) {
+        return new Definition(service, since, guard.andThen(check));
     }
 
     /** A sorted map. A record is a compound key, which sorts field by field. */
@@ -193,8 +208,12 @@ public final class Definition {
                 !type.isInterface(), "expected a handler for each record of %s, not for the interface", type.getName());
         RecordCodec<T> codec = RecordCodec.of(type);
         service.handle(
-                new Declaration(kind, codec.name(), Math.max(since, codec.since()), codec, answer),
-                (value, call) -> handler.apply(type.cast(value), call));
+                new Declaration(kind, codec.name(), Math.max(since, codec.since()), codec, answer), (value, call) -> {
+                    if (kind == Kind.COMMAND) {
+                        guard.accept(call);
+                    }
+                    return handler.apply(type.cast(value), call);
+                });
     }
 
     private static <T> BiFunction<T, Invocation, Done> done(BiConsumer<T, Invocation> handler) {
