@@ -8,7 +8,7 @@ import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Ledger;

@@ -27,7 +27,7 @@ import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.net.TlsCredential;
 import org.kingcobra.bft.internal.wire.FrameKind;

@@ -17,7 +17,7 @@ import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.arbiter.wire.OpenCaseMessage;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestService;

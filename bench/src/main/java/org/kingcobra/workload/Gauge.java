@@ -3,7 +3,7 @@ package org.kingcobra.workload;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionCommands;

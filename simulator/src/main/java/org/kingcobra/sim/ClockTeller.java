@@ -2,7 +2,7 @@ package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.replica.ReplicaNode;

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 
 /**

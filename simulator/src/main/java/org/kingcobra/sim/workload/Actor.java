@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /** What an honest client wants, as it goes along. */

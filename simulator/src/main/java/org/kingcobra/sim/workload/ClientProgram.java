@@ -4,7 +4,7 @@ import java.util.List;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**

@@ -18,7 +18,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ByteStrings;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
@@ -44,17 +45,15 @@ public record Envelope(
         return ENVELOPE_OBJECT_BYTES + 2 * bytes.size() + OPERATION_OBJECT_BYTES * operations.size();
     }
 
-    /** One operation as it was asked for. */
-    public record RequestedOperation(int service, ByteString payload) {
-        /**
-         * Tells it from another operation under the same number. Not a cryptographic hash: both are signed by one client,
-         * and one that makes two collide gets its own earlier reply.
-         */
-        long fingerprint() {
-            long payloadHash = ByteStrings.view(payload, Hashing.farmHashFingerprint64()::hashBytes)
-                    .asLong();
-            return payloadHash * 31 + service;
-        }
+    /**
+     * Distinguishes an operation from another one under the same number. Not a cryptographic hash: both are signed by one
+     * client, and one that makes two collide gets its own earlier reply.
+     */
+    long fingerprint(int index) {
+        RequestedOperation operation = operations.get(index);
+        long payloadHash = ByteStrings.view(operation.payload(), Hashing.farmHashFingerprint64()::hashBytes)
+                .asLong();
+        return payloadHash * 31 + operation.service();
     }
 
     /** Tells which envelope bytes are: {@link EnvelopeCheck}, or anything that gives the same answers, such as a memory of them. */

@@ -58,7 +58,7 @@ final class EnvelopeExecution {
         if (number < window.floor()) {
             return Reply.refused(HostStatus.EXPIRED);
         }
-        long fingerprint = envelope.operations().get(index).fingerprint();
+        long fingerprint = envelope.fingerprint(index);
         Optional<ExecutedRun> earlier = number < firstFree ? window.find(number) : Optional.empty();
         if (earlier.isPresent()) {
             endRun();

@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;

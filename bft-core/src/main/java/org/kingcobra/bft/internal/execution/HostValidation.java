@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Batch;
@@ -72,7 +73,7 @@ public final class HostValidation implements Validation {
     private boolean tellsNoClockTwice(Envelope envelope, Set<ClientId> clocks) {
         boolean isOnce = true;
         if (host.get().isReplica(envelope.client())) {
-            for (Envelope.RequestedOperation operation : envelope.operations()) {
+            for (RequestedOperation operation : envelope.operations()) {
                 isOnce = isOnce
                         && (HostCommands.kindOf(operation) != HostCommand.CommandCase.CLOCK_READING
                                 || clocks.add(envelope.client()));

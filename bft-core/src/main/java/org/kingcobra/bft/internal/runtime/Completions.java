@@ -14,9 +14,9 @@ import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.ClientEffect;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 
 /**

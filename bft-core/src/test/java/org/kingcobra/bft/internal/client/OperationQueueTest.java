@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
 import org.kingcobra.bft.model.Limits;
 
 class OperationQueueTest {

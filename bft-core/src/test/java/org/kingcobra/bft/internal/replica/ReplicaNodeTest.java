@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;

@@ -18,6 +18,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -57,11 +58,7 @@ abstract class ContractSupport {
     static List<ByteString> forgeries(ContractGroup contract, Identity alice) {
         ByteString genuine = contract.envelope(alice, 1, Chronicle.line("forged"));
         ByteString foreign = new org.kingcobra.bft.internal.execution.EnvelopeSigner(Digest.ZERO, alice)
-                .sign(
-                        1,
-                        1,
-                        List.of(new org.kingcobra.bft.internal.execution.Envelope.RequestedOperation(
-                                Chronicle.TAG, Chronicle.line("foreign"))));
+                .sign(1, 1, List.of(new RequestedOperation(Chronicle.TAG, Chronicle.line("foreign"))));
         byte[] badSignature = genuine.toByteArray();
         badSignature[badSignature.length - 1] ^= 0x10;
         byte[] badBody = genuine.toByteArray();

@@ -17,7 +17,7 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
-import org.kingcobra.bft.internal.execution.Envelope.RequestedOperation;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
