@@ -98,7 +98,7 @@ class ReportTest {
     }
 
     private int pagesOf(String collection) {
-        var pages = bench.harness.host().snapshot().byCollection().get(RequestService.NAME + "/" + collection);
+        var pages = bench.harness.snapshot().byCollection().get(RequestService.NAME + "/" + collection);
         return Objects.requireNonNull(pages).size();
     }
 

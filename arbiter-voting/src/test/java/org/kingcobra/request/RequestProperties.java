@@ -191,8 +191,7 @@ class RequestProperties {
         deeds.forEach(two::happens);
         assertEquals(one.answers, two.answers);
         assertEquals(one.bench.harness.events(), two.bench.harness.events());
-        assertEquals(
-                one.bench.harness.host().chainHead(), two.bench.harness.host().chainHead());
+        assertEquals(one.bench.harness.chainHead(), two.bench.harness.chainHead());
         assertEquals(one.bench.roots(), two.bench.roots());
     }
 
@@ -205,9 +204,7 @@ class RequestProperties {
         after.forEach(original::happens);
         after.forEach(copy::happens);
         assertEquals(original.answers, copy.answers);
-        assertEquals(
-                original.bench.harness.host().chainHead(),
-                copy.bench.harness.host().chainHead());
+        assertEquals(original.bench.harness.chainHead(), copy.bench.harness.chainHead());
         assertEquals(original.bench.roots(), copy.bench.roots());
     }
 

@@ -26,6 +26,7 @@ import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -74,7 +75,7 @@ class CourtInvariantsTest {
     /** The court hears of one thing and the book of another. */
     private void order(Identity who, int service, ByteString forCourt, ByteString forBook) {
         Reply reply = harness.execute(who, service, forCourt);
-        long sequence = harness.host().sequence();
+        long sequence = harness.sequence();
         Ordered command = new Ordered(
                 sequence, 0, new OperationId(who.id(), sequence), forBook, nowMicros, new Origin(ByteString.EMPTY, 0));
         Optional<Reply> expected = book.apply(service, command);
@@ -92,9 +93,9 @@ class CourtInvariantsTest {
     }
 
     private void look() {
-        long sequence = harness.host().sequence();
-        Execution execution = new Execution(sequence, harness.host().chainHead(), List.of(), new MerkleTree(List.of()));
-        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.host()));
+        long sequence = harness.sequence();
+        Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
+        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
     }
 
     /** Every arbiter does what is asked of her, once; the book may be told of something else. */

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -45,15 +46,15 @@ class MoneyInvariantsTest {
     /** The ledger hears of one thing and the book of another. */
     private void order(Identity who, ByteString forLedger, ByteString forBook) {
         Reply reply = harness.execute(who, Ledger.TAG, forLedger);
-        long sequence = harness.host().sequence();
+        long sequence = harness.sequence();
         Ordered command = new Ordered(
                 sequence, 0, new OperationId(who.id(), sequence), forBook, 0, new Origin(ByteString.EMPTY, 0));
         Optional<Reply> expected = book.apply(command);
         if (forLedger.equals(forBook)) {
             assertEquals(expected.orElse(reply), reply);
         }
-        Execution execution = new Execution(sequence, harness.host().chainHead(), List.of(), new MerkleTree(List.of()));
-        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.host()));
+        Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
+        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
     }
 
     private static ByteString spend(int serial, int hop, ClientId receiver) {
@@ -65,7 +66,8 @@ class MoneyInvariantsTest {
     }
 
     private List<String> found() {
-        invariants.ended(new Ending(99, List.of(new Standing(2, Optional.of(harness.host()), true)), List.of()));
+        invariants.ended(new Ending(
+                99, List.of(new Standing(2, Optional.of(harness.unwrap(ReplicaHost.class)), true)), List.of()));
         return findings.list().stream().map(violation -> violation.invariant()).toList();
     }
 

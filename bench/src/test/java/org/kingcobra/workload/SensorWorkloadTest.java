@@ -14,6 +14,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.Execution.Answer;
 import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.model.ClientId;
@@ -49,8 +50,8 @@ class SensorWorkloadTest {
         SensorInvariants invariants = new SensorInvariants(CONFIG, honest, findings);
         List<Answer> leaves =
                 harness.events().stream().map(SensorWorkloadTest::leaf).toList();
-        Execution execution = new Execution(1, harness.host().chainHead(), leaves, new MerkleTree(List.of()));
-        invariants.executed(new Executed(0, 2, List.of(), execution, harness.host()));
+        Execution execution = new Execution(1, harness.chainHead(), leaves, new MerkleTree(List.of()));
+        invariants.executed(new Executed(0, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
         return findings.list();
     }
 

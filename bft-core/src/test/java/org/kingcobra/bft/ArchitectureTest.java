@@ -306,6 +306,7 @@ class ArchitectureTest {
                     ROOT,
                     ROOT + ".schema",
                     ROOT + ".service",
+                    ROOT + ".testing",
                     ROOT + ".time",
                     ROOT + ".idempotency",
                     ROOT + ".verify",

@@ -104,7 +104,7 @@ class BudgetTest {
     }
 
     private long ledgerBytes() {
-        return cast.harness.host().snapshot().byCollection().entrySet().stream()
+        return cast.harness.snapshot().byCollection().entrySet().stream()
                 .filter(collection -> collection.getKey().startsWith(Ledger.NAME + "/"))
                 .flatMap(collection -> collection.getValue().stream())
                 .mapToLong(page -> page.bytes().size())

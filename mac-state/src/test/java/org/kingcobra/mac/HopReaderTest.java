@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.ledger.HopKind;
@@ -62,9 +63,9 @@ class HopReaderTest {
             assertFalse(cast.ledger().read(query).isDone());
         }
         assertTrue(cast.harness
-                .host()
+                .unwrap(ReplicaHost.class)
                 .read(Ledger.TAG, HopReader.query(8_003, 1_000))
                 .isDone());
-        assertTrue(cast.harness.host().readSteps() > 90_000);
+        assertTrue(cast.harness.unwrap(ReplicaHost.class).readSteps() > 90_000);
     }
 }

@@ -192,7 +192,7 @@ public final class ArbiterCosts {
     }
 
     private static void complain(ServiceHarness replica, Identity complainant, ClientId accused) {
-        if (replica.host().agreedTimeMicros() == 0) {
+        if (replica.agreedTimeMicros() == 0) {
             begin(replica);
         }
         replica.execute(complainant, RequestService.TAG, report(accused, List.of()));
@@ -217,7 +217,7 @@ public final class ArbiterCosts {
     /** Lets time pass, and all cases that are due move on: a few at a time. */
     private static void passAll(ServiceHarness replica, long micros) {
         for (int i = 0; i < 64; i++) {
-            replica.advanceTo(replica.host().agreedTimeMicros() + (i == 0 ? micros : 1));
+            replica.advanceTo(replica.agreedTimeMicros() + (i == 0 ? micros : 1));
         }
     }
 

@@ -15,6 +15,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
@@ -117,7 +118,8 @@ public final class CostTable {
     }
 
     private static ByteString envelope(ServiceHarness replica, ServiceCosts.Asked asked) {
-        long first = replica.host().firstFreeOperation(asked.client().id());
+        long first = replica.unwrap(ReplicaHost.class)
+                .firstFreeOperation(asked.client().id());
         List<RequestedOperation> operations = asked.commands().stream()
                 .map(payload -> new RequestedOperation(asked.service(), payload))
                 .toList();
@@ -126,7 +128,7 @@ public final class CostTable {
 
     /** Of the services alone: what the host remembers of a client has a limit of its own. */
     private static long stateBytes(ServiceHarness replica) {
-        return replica.host().snapshot().byCollection().entrySet().stream()
+        return replica.snapshot().byCollection().entrySet().stream()
                 .filter(collection -> !collection.getKey().startsWith("host/"))
                 .flatMap(collection -> collection.getValue().stream())
                 .mapToLong(page -> page.bytes().size())

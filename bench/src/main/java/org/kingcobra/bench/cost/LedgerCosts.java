@@ -13,6 +13,7 @@ import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -181,7 +182,7 @@ public final class LedgerCosts {
     /** The largest escrows there can be, of all coins, for Bob. */
     private static List<EscrowId> held(ServiceHarness replica) {
         Asked holds = columns(replica, 4_096, spends -> LedgerCommands.hold(spends, MINUTE_MICROS));
-        long first = replica.host().firstFreeOperation(EVE.id());
+        long first = replica.unwrap(ReplicaHost.class).firstFreeOperation(EVE.id());
         done(eachAlone(replica, EVE, holds.commands()));
         return IntStream.range(0, holds.commands().size())
                 .mapToObj(

@@ -331,7 +331,7 @@ public final class MarketCosts {
 
     private static void asked(
             ServiceHarness replica, Identity who, int times, IntFunction<MarketCommand.Builder> command) {
-        if (replica.host().agreedTimeMicros() == 0) {
+        if (replica.agreedTimeMicros() == 0) {
             replica.advanceTo(START_MICROS);
         }
         replica.executeTogether(who, RequestService.TAG, payloads(times, command));

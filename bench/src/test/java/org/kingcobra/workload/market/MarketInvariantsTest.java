@@ -18,6 +18,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -60,7 +61,7 @@ class MarketInvariantsTest {
         Order order = new Order() {
             @Override
             public long lastSequence() {
-                return harness.host().sequence();
+                return harness.sequence();
             }
 
             @Override
@@ -94,7 +95,7 @@ class MarketInvariantsTest {
     /** The ledger hears of one thing and the book of another. */
     private Reply order(Identity who, ByteString forLedger, ByteString forBook) {
         Reply reply = harness.execute(who, Ledger.TAG, forLedger);
-        long sequence = harness.host().sequence();
+        long sequence = harness.sequence();
         Ordered command = new Ordered(
                 sequence, 0, new OperationId(who.id(), sequence), forBook, 0, new Origin(ByteString.EMPTY, 0));
         book.answered(Ledger.TAG, command, reply);
@@ -103,9 +104,9 @@ class MarketInvariantsTest {
     }
 
     private void look() {
-        long sequence = harness.host().sequence();
-        Execution execution = new Execution(sequence, harness.host().chainHead(), List.of(), new MerkleTree(List.of()));
-        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.host()));
+        long sequence = harness.sequence();
+        Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
+        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
     }
 
     private void advanceTo(long micros) {

@@ -39,6 +39,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.StateImage;
 
 /**
  * One replica host in the calling thread, for unit tests of services, the user's own included: real envelopes, real signatures, no
@@ -48,6 +49,14 @@ import org.kingcobra.bft.state.MalformedStateException;
  * harness rethrows it after the batch, unless the test has called {@link #expectingFailures()}.
  */
 public final class ServiceHarness {
+    /**
+     * An exception that a service threw.
+     *
+     * @param service the name of its mount
+     * @param during the operation, timer or read, for people
+     */
+    public record Failure(String service, String during, Throwable thrown) {}
+
     private static final Identity REPLICA = identity("replica 0");
     private static final Genesis GENESIS =
             new Genesis(ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]), List.of(REPLICA.id()));
@@ -55,7 +64,7 @@ public final class ServiceHarness {
     private final ReplicaHost host;
     private final Map<ClientId, Long> operationCounts = new TreeMap<>();
     private final List<TopicEvent> events = new ArrayList<>();
-    private final List<ServiceFailure> failures = new ArrayList<>();
+    private final List<Failure> failures = new ArrayList<>();
 
     private final List<Mount> mounts;
     private final List<Listener> listeners = new ArrayList<>();
@@ -90,8 +99,33 @@ public final class ServiceHarness {
         return GENESIS.groupId();
     }
 
-    public ReplicaHost host() {
-        return host;
+    /** The number of batches so far. */
+    public long sequence() {
+        return host.sequence();
+    }
+
+    /** A digest of all batches so far and their replies. */
+    public Digest chainHead() {
+        return host.chainHead();
+    }
+
+    /** Agreed time, in microseconds since the epoch. */
+    public long agreedTimeMicros() {
+        return host.agreedTimeMicros();
+    }
+
+    /** The whole state as it is now. Equal states give equal images. */
+    public StateImage snapshot() {
+        return host.snapshot();
+    }
+
+    /**
+     * The implementation behind this harness, as in JDBC. It is for the library's own tools, and may change in any release.
+     *
+     * @throws ClassCastException if it has another class
+     */
+    public <T> T unwrap(Class<T> type) {
+        return type.cast(host);
     }
 
     /** A client whose calls run at once, in the calling thread. Its listeners are called before the command returns. */
@@ -158,7 +192,7 @@ public final class ServiceHarness {
     }
 
     private void record(List<ServiceFailure> thrown) {
-        failures.addAll(thrown);
+        thrown.forEach(each -> failures.add(new Failure(each.service(), each.during(), each.thrown())));
         if (!thrown.isEmpty() && !expectsFailures) {
             ServiceFailure first = thrown.get(0);
             Throwables.throwIfUnchecked(first.thrown());
@@ -215,7 +249,7 @@ public final class ServiceHarness {
     }
 
     /** What services threw so far, with message and stack: bugs in them. */
-    public List<ServiceFailure> failures() {
+    public List<Failure> failures() {
         return List.copyOf(failures);
     }
 

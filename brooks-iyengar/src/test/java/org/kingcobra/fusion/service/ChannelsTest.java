@@ -136,7 +136,7 @@ class ChannelsTest {
 
     /** Every collection of the service, but for the number of the last epoch, which is never used again. */
     private java.util.SortedMap<String, List<Page>> contents() {
-        var contents = rig.harness.host().snapshot().byCollection();
+        var contents = rig.harness.snapshot().byCollection();
         contents.keySet().removeIf(name -> !name.startsWith(FusionService.NAME + "/") || name.endsWith("/last-epoch"));
         return contents;
     }

@@ -17,6 +17,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -117,14 +118,14 @@ class DecodingProperties {
     @Property(tries = 100)
     void aDamagedSnapshotIsRestoredOrMalformed(@ForAll @IntRange(max = 100_000) int place, @ForAll byte value) {
         FusionRig busy = busyRig();
-        StateImage state = busy.harness.host().snapshot();
+        StateImage state = busy.harness.snapshot();
         List<Page> pages = new ArrayList<>(state.pages());
         byte[] bytes = pages.get(place % pages.size()).bytes().toByteArray();
         bytes[place % bytes.length] = value;
         pages.set(place % pages.size(), Page.of(ByteString.copyFrom(bytes)));
         SortedMap<String, Digest> roots = busy.harness.stateRoots();
         try {
-            busy.harness.host().restore(new StateImage(state.summary(), pages));
+            busy.harness.unwrap(ReplicaHost.class).restore(new StateImage(state.summary(), pages));
             busy.harness.stateRoots();
         } catch (MalformedStateException e) {
             assertTrue(!roots.isEmpty());

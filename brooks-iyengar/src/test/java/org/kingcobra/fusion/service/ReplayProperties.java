@@ -113,7 +113,7 @@ class ReplayProperties {
         run(one, scenario.phases, 0);
         run(other, scenario.phases, 0);
         assertEquals(one.harness.stateRoots(), other.harness.stateRoots());
-        assertEquals(one.harness.host().chainHead(), other.harness.host().chainHead());
+        assertEquals(one.harness.chainHead(), other.harness.chainHead());
         assertEquals(one.accused, other.accused);
     }
 
@@ -127,16 +127,15 @@ class ReplayProperties {
         run(original, scenario.phases, 1);
         run(restored, scenario.phases, 1);
         assertEquals(original.harness.stateRoots(), restored.harness.stateRoots());
-        assertEquals(
-                original.harness.host().chainHead(), restored.harness.host().chainHead());
-        assertEquals(original.harness.host().snapshot(), restored.harness.host().snapshot());
+        assertEquals(original.harness.chainHead(), restored.harness.chainHead());
+        assertEquals(original.harness.snapshot(), restored.harness.snapshot());
     }
 
     @Property(tries = 40)
     void nothingIsKeptOfARoundThatIsClosed(@ForAll("scenarios") Scenario scenario) {
         FusionRig rig = rig(scenario);
         run(rig, scenario.phases, 0);
-        var state = rig.harness.host().snapshot().byCollection();
+        var state = rig.harness.snapshot().byCollection();
         for (String collection : List.of("open-rounds", "open-readings", "deadlines")) {
             assertEquals(List.of(), state.get(FusionService.NAME + "/" + collection), collection);
         }

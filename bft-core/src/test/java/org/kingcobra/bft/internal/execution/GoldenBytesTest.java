@@ -51,10 +51,9 @@ class GoldenBytesTest {
     void aSignedReplyTheChainAndTheRoots() {
         ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
-        assertEquals(golden("chain head"), harness.host().chainHead().toString());
+        assertEquals(golden("chain head"), harness.chainHead().toString());
         assertEquals(golden("state roots"), harness.stateRoots().toString());
-        assertEquals(
-                golden("snapshot digest"), digest(harness.host().snapshot()).toString());
+        assertEquals(golden("snapshot digest"), digest(harness.snapshot()).toString());
     }
 
     @Test

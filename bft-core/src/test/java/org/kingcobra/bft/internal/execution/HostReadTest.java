@@ -26,7 +26,7 @@ class HostReadTest {
     private final ServiceHarness harness = ServiceHarness.with(new Mount(TAG, "shelf", Shelf::new), Register.MOUNT);
 
     private Reply read(String query) {
-        return harness.host().read(TAG, ByteString.copyFromUtf8(query));
+        return harness.unwrap(ReplicaHost.class).read(TAG, ByteString.copyFromUtf8(query));
     }
 
     @Test
@@ -48,12 +48,14 @@ class HostReadTest {
 
     @Test
     void aServiceThatSaysNothingOfReadsIsNotReadable() {
-        assertTrue(harness.host().read(Register.TAG, ByteString.EMPTY).is(HostStatus.NOT_READABLE));
+        assertTrue(harness.unwrap(ReplicaHost.class)
+                .read(Register.TAG, ByteString.EMPTY)
+                .is(HostStatus.NOT_READABLE));
     }
 
     @Test
     void nobodyReadsWhereNoServiceIs() {
-        assertTrue(harness.host().read(99, ByteString.EMPTY).is(HostStatus.UNKNOWN_SERVICE));
+        assertTrue(harness.unwrap(ReplicaHost.class).read(99, ByteString.EMPTY).is(HostStatus.UNKNOWN_SERVICE));
     }
 
     @Test
@@ -66,7 +68,9 @@ class HostReadTest {
         ServiceHarness alone = ServiceHarness.with(Mount.of(Constant::new));
         assertEquals(
                 "42",
-                alone.host().read(Mount.STATE_MACHINE_TAG, ByteString.EMPTY).text());
+                alone.unwrap(ReplicaHost.class)
+                        .read(Mount.STATE_MACHINE_TAG, ByteString.EMPTY)
+                        .text());
     }
 
     /** Keeps texts; a read of it may misbehave. */

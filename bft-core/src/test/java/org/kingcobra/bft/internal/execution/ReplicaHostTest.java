@@ -102,7 +102,7 @@ class ReplicaHostTest {
         harness.expectingFailures().execute(ALICE, Notes.TAG, text("fail at 1000"));
         Reply reading = harness.advanceTo(1_000);
         assertTrue(reading.effective() && reading.is(HostStatus.SERVICE_FAILED));
-        assertEquals(1_000, harness.host().agreedTimeMicros());
+        assertEquals(1_000, harness.agreedTimeMicros());
         assertEquals("0", harness.execute(ALICE, Notes.TAG, text("time")).text());
         assertEquals(1_000, harness.service(Censor.class).heardMicros.get());
         harness.advanceTo(1_001);
@@ -115,10 +115,10 @@ class ReplicaHostTest {
         byte[] forged = envelope.toByteArray();
         forged[forged.length - 1] ^= 1;
         var rootsBefore = harness.stateRoots();
-        var headBefore = harness.host().chainHead();
+        var headBefore = harness.chainHead();
         assertEquals(List.of(), harness.order(ByteString.copyFrom(forged)));
         assertEquals(rootsBefore, harness.stateRoots());
-        assertNotEquals(headBefore, harness.host().chainHead());
+        assertNotEquals(headBefore, harness.chainHead());
     }
 
     @Test
@@ -152,7 +152,7 @@ class ReplicaHostTest {
                 .map(event -> event.number())
                 .toList();
         assertEquals(List.of(1L, 2L, 3L), numbers);
-        long bytes = harness.host().snapshot().pages().stream()
+        long bytes = harness.snapshot().pages().stream()
                 .mapToLong(page -> page.bytes().size())
                 .sum();
         assertTrue(bytes < 70 * EventNumbers.TOPICS_MAX);
@@ -168,9 +168,9 @@ class ReplicaHostTest {
         assertTrue(harness.execute(ALICE, HostCommands.TAG, HostCommands.clockReading(5))
                 .is(HostStatus.NOT_A_REPLICA));
         harness.advanceTo(1_000);
-        assertEquals(1_000, harness.host().agreedTimeMicros());
+        assertEquals(1_000, harness.agreedTimeMicros());
         assertTrue(harness.advanceTo(999).isDone());
-        assertEquals(1_000, harness.host().agreedTimeMicros());
+        assertEquals(1_000, harness.agreedTimeMicros());
     }
 
     /** Else a leader could keep a reading from when the clock was wrong, and have it count when it likes. */
@@ -182,7 +182,7 @@ class ReplicaHostTest {
         ByteString late = signer.sign(2, 1, List.of(reading(1_000)));
         assertTrue(harness.order(late).get(0).isDone());
         assertTrue(harness.order(early).get(0).is(HostStatus.STALE_CLOCK_READING));
-        assertEquals(1_000, harness.host().agreedTimeMicros());
+        assertEquals(1_000, harness.agreedTimeMicros());
     }
 
     private static RequestedOperation reading(long micros) {
@@ -197,7 +197,7 @@ class ReplicaHostTest {
         assertEquals(
                 harness.execute(ALICE, Notes.TAG, text("buy eggs")), copy.execute(ALICE, Notes.TAG, text("buy eggs")));
         assertEquals(harness.stateRoots(), copy.stateRoots());
-        assertEquals(harness.host().chainHead(), copy.host().chainHead());
+        assertEquals(harness.chainHead(), copy.chainHead());
     }
 
     @Test

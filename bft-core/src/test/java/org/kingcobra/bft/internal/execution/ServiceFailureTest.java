@@ -126,16 +126,16 @@ class ServiceFailureTest {
         assertTrue(harness.advanceTo(20).is(HostStatus.SERVICE_FAILED));
         assertEquals(
                 List.of("shelf", "shelf"),
-                harness.failures().stream().map(ServiceFailure::service).toList());
+                harness.failures().stream().map(ServiceHarness.Failure::service).toList());
         execute("emit at each tick");
         harness.advanceTo(30);
         assertEquals(3, harness.failures().size());
-        assertEquals(30, harness.host().agreedTimeMicros());
+        assertEquals(30, harness.agreedTimeMicros());
     }
 
     @Test
     void aReadThatFailsIsReportedWithTheNextBatch() {
-        Reply reply = harness.host().read(Shelf.TAG, ByteString.copyFromUtf8("overflow"));
+        Reply reply = harness.unwrap(ReplicaHost.class).read(Shelf.TAG, ByteString.copyFromUtf8("overflow"));
         assertEquals(Reply.refused(HostStatus.SERVICE_FAILED, Error.class.getName()), reply);
         execute("a book");
         assertEquals(1, harness.failures().size());
@@ -166,10 +166,12 @@ class ServiceFailureTest {
         ServiceHarness account = ServiceHarness.with(Mount.of(Account::new)).expectingFailures();
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
 
-        assertThrows(StackOverflowError.class, () -> account.host().snapshot());
-        var checkpoint = account.host().checkpoint().image();
+        assertThrows(StackOverflowError.class, () -> account.snapshot());
+        var checkpoint = account.unwrap(ReplicaHost.class).checkpoint().image();
 
-        assertThrows(MalformedStateException.class, () -> account.host().restore(checkpoint));
+        assertThrows(
+                MalformedStateException.class,
+                () -> account.unwrap(ReplicaHost.class).restore(checkpoint));
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.EMPTY);
         assertEquals(1, account.failures().size());
     }

@@ -92,7 +92,7 @@ class TotalDecodingProperties {
         ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
         harness.execute(ALICE, tag, ByteString.copyFrom(payload));
         harness.execute(REPLICA, HostCommands.TAG, mutations.of(HostCommands.clockReading(1_000_000)));
-        assertEquals(2, harness.host().sequence());
+        assertEquals(2, harness.sequence());
     }
 
     @Property(tries = 300)
@@ -175,7 +175,7 @@ class TotalDecodingProperties {
         harness.advanceTo(1_000_000);
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("world"));
-        return harness.host().snapshot();
+        return harness.snapshot();
     }
 
     @Provide
