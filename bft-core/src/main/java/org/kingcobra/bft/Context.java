@@ -2,6 +2,7 @@ package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -32,6 +33,16 @@ public interface Context {
      */
     default Reply forward(int service, ByteString payload) {
         return Reply.refused(HostStatus.UNKNOWN_SERVICE);
+    }
+
+    /** As {@link #forward} for a {@link NamedRequest} that the service makes itself, so it is the {@link #caller} there. */
+    default Reply call(ByteString request) {
+        return forward(NamedRequest.TAG, request);
+    }
+
+    /** The tag of the service that made the request at hand by {@link #call}. Empty if a client made it. */
+    default OptionalInt caller() {
+        return OptionalInt.empty();
     }
 
     /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */

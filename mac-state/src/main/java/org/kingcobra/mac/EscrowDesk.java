@@ -11,6 +11,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.wire.EscrowName;
 import org.kingcobra.mac.wire.HoldReply;
 
@@ -85,12 +86,14 @@ final class EscrowDesk {
 
     /** A service's call: the coins at their newest hops. */
     LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
-        ImmutableLongArray serials = serials(coins);
-        return hold(
-                id, new Escrow(state.participants.number(payer), payee, serials, deadlineMicros), newestHops(serials));
+        return hold(id, new Escrow(state.participants.number(payer), payee, serials(coins), deadlineMicros));
     }
 
-    private static ImmutableLongArray serials(List<CoinId> coins) {
+    LedgerStatus hold(EscrowId id, Escrow escrow) {
+        return hold(id, escrow, newestHops(escrow.coins()));
+    }
+
+    static ImmutableLongArray serials(List<CoinId> coins) {
         return ImmutableLongArray.copyOf(coins.stream().mapToLong(CoinId::serial));
     }
 
@@ -179,7 +182,7 @@ final class EscrowDesk {
         } else {
             escrows.shrink(id, escrow, count);
         }
-        LedgerStatus status = pay(escrow.payer(), payee, escrow.coins().subArray(0, count), cause);
+        LedgerStatus status = pay(escrow.payer(), payee, escrow.coins().subArray(0, count), cause, escrow.hopKind());
         if (!status.isDone()) {
             state.undoTo(mark);
         }
@@ -188,12 +191,13 @@ final class EscrowDesk {
 
     /** A service's call. */
     LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
-        return coins.isEmpty() || coins.size() > Escrows.COINS_MAX
-                ? LedgerStatus.COIN_COUNT_OUT_OF_RANGE
-                : pay(state.participants.number(payer), payee, serials(coins), cause);
+        return pay(state.participants.number(payer), payee, serials(coins), cause, HopKind.RELEASED);
     }
 
-    private LedgerStatus pay(int payer, ClientId payee, ImmutableLongArray coins, Ordered cause) {
+    LedgerStatus pay(int payer, ClientId payee, ImmutableLongArray coins, Ordered cause, HopKind kind) {
+        if (coins.isEmpty() || coins.length() > Escrows.COINS_MAX) {
+            return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
+        }
         if (!state.hasRoom(coins.length(), payee)) {
             return LedgerStatus.LEDGER_FULL;
         }
@@ -201,7 +205,7 @@ final class EscrowDesk {
         LedgerStatus status = lock(payer, payee, coins, newestHops(coins)); // It finds a coin that is named twice.
         state.undoTo(mark);
         if (status.isDone()) {
-            escrows.pay(payer, payee, coins, new Stamp(cause.sequence(), cause.index()));
+            escrows.pay(payer, payee, coins, new Stamp(cause.sequence(), cause.index()), kind);
         }
         return status;
     }
@@ -216,6 +220,9 @@ final class EscrowDesk {
     /** The payer's own command. */
     Reply release(EscrowId id, Ordered command, Context context) {
         Optional<Escrow> found = escrows.find(id);
+        if (found.filter(Escrow::isManaged).isPresent()) {
+            return Reply.refused(LedgerStatus.HELD_BY_A_SERVICE);
+        }
         if (found.isPresent() && !payer(found.get()).equals(command.client())) {
             return Reply.refused(LedgerStatus.NOT_THE_PAYER);
         }
@@ -239,6 +246,9 @@ final class EscrowDesk {
         }
         Escrow escrow = found.get();
         boolean isDue = escrow.deadlineMicros() <= command.agreedTimeMicros();
+        if (!isDue && escrow.isManaged()) {
+            return Reply.refused(LedgerStatus.HELD_BY_A_SERVICE);
+        }
         if (!isDue && !escrow.payee().equals(command.client())) {
             return Reply.refused(LedgerStatus.NOT_THE_PAYEE);
         }
@@ -268,7 +278,9 @@ final class EscrowDesk {
     }
 
     private boolean isForSlips(Escrow escrow) {
-        return escrow.payer() != 0 && escrow.payer() == state.participants.number(escrow.payee());
+        return !escrow.isManaged()
+                && escrow.payer() != 0
+                && escrow.payer() == state.participants.number(escrow.payee());
     }
 
     private ClientId payer(Escrow escrow) {

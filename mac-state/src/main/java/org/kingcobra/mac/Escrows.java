@@ -106,17 +106,17 @@ final class Escrows {
     /** The coins go to the payee; returns their value. */
     long release(EscrowId id, Escrow escrow, Stamp stamp) {
         long value = refund(id, escrow);
-        pay(escrow.payer(), escrow.payee(), escrow.coins(), stamp);
+        pay(escrow.payer(), escrow.payee(), escrow.coins(), stamp, escrow.hopKind());
         return value;
     }
 
     /** Free coins of the payer's go to the payee. The caller has checked that they may. */
-    void pay(int payer, ClientId payeeId, ImmutableLongArray coins, Stamp stamp) {
+    void pay(int payer, ClientId payeeId, ImmutableLongArray coins, Stamp stamp, HopKind kind) {
         boolean isNew = state.participants.number(payeeId) == 0;
         int payee = state.participants.register(payeeId);
         long value = 0;
         for (int i = 0; i < coins.length(); i++) {
-            state.move((int) coins.get(i), payee, stamp, i, HopKind.RELEASED);
+            state.move((int) coins.get(i), payee, stamp, i, kind);
             value += state.value((int) coins.get(i));
         }
         if (isNew) {

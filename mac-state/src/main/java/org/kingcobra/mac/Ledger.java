@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.Mount;
@@ -12,6 +13,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.Framed.MalformedCommandException;
@@ -52,12 +56,13 @@ public final class Ledger implements Service, StakeRegistry {
     private final Fines fines;
     private final LedgerQueries queries;
 
-    public Ledger(LedgerConfiguration configuration, StateSpace space) {
-        this(configuration, space, TransferRule::new);
+    public Ledger(LedgerConfiguration configuration, Definition service) {
+        this(configuration, service, TransferRule::new);
     }
 
     /** With another rule of transfer: tests plant their bugs here. */
-    Ledger(LedgerConfiguration configuration, StateSpace space, TransferRule.Factory rules) {
+    Ledger(LedgerConfiguration configuration, Definition service, TransferRule.Factory rules) {
+        StateSpace space = service.space();
         state = new LedgerState(configuration, space);
         rootProofs = new StateRootProofs(space);
         TransferRule rule = rules.create(state);
@@ -69,14 +74,37 @@ public final class Ledger implements Service, StakeRegistry {
         transactionDesk = new TransactionDesk(state, rule, escrows, space);
         reaper = new Reaper(state, space);
         retiring = new Retiring(state, rule, columns, reaper);
-        fines = new Fines(state, reaper);
+        CoinSelection selection = new CoinSelection(state, reaper);
+        fines = new Fines(state, selection);
         queries = new LedgerQueries(state, escrows, rootProofs);
+
+        ServicePayments payments = new ServicePayments(state, escrowDesk, selection);
+        service.command(Money.Pay.class, balancing(payments::pay));
+        service.command(Money.PayCoins.class, balancing(payments::pay));
+        service.command(Money.Hold.class, balancing(payments::hold));
+        service.command(Money.HoldCoins.class, balancing(payments::hold));
+        service.command(Money.Release.class, balancing(payments::release));
+        service.command(Money.Refund.class, balancing(payments::refund));
+    }
+
+    /** A handler after which the books must balance, unless it is undone. */
+    private <C, R> BiFunction<C, Invocation, R> balancing(BiFunction<C, Invocation, R> handler) {
+        return (command, call) -> {
+            state.books.undone();
+            try {
+                R answer = handler.apply(command, call);
+                state.books.balance();
+                return answer;
+            } finally {
+                state.books.undone();
+            }
+        };
     }
 
     /** Where every replica of a group mounts its ledger. */
     public static Mount mount(LedgerConfiguration configuration) {
-        return new Mount(
-                TAG, NAME, space -> new Ledger(configuration, space), LedgerConfiguration.CODEC.encode(configuration));
+        return Services.mount(TAG, NAME, service -> new Ledger(configuration, service))
+                .withConfiguration(LedgerConfiguration.CODEC.encode(configuration));
     }
 
     /** The ledger of a stored {@link Mount#configuration}. */

@@ -2,6 +2,7 @@ package org.kingcobra.mac;
 
 import java.util.List;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
@@ -70,6 +71,17 @@ public enum LedgerStatus implements Status {
     /** Until the deadline these coins go to whom a payment slip names, perhaps their holder. */
     SET_ASIDE_FOR_SLIPS(139),
 
+    // payments by services
+    /** Only a service sends this request. A client pays through {@link MacClient}. */
+    ONLY_FOR_SERVICES(170),
+    /** A service holds this escrow, and only that service releases or refunds it. */
+    HELD_BY_A_SERVICE(171),
+    AMOUNT_NOT_POSITIVE(172),
+    /** The payer's free coins are worth less than the amount. */
+    INSUFFICIENT_FUNDS(173),
+    /** The payer has the value, but no 4,096 coins that may move now make up the amount, even with change. */
+    AMOUNT_NOT_PAYABLE(174),
+
     // payment slips
     /** Not signed by the payer that it names, or for another group. */
     SLIP_NOT_SIGNED(150),
@@ -123,6 +135,11 @@ public enum LedgerStatus implements Status {
 
     public boolean isDone() {
         return this == DONE;
+    }
+
+    /** Refuses the command at hand with this status, unless it is {@link #DONE}. */
+    public void orRefuse() {
+        RefusedException.unless(isDone(), this);
     }
 
     /** Whether the coin at this hop is out of the signer's hand for good. */

@@ -90,7 +90,10 @@ class TransferRule {
         if (signer == 0 || state.hops.receiver(state.hops.previous(next)) != signer) {
             return LedgerStatus.NOT_THE_OWNER;
         }
-        return received == receiver ? LedgerStatus.ALREADY_TRANSFERRED : LedgerStatus.HOP_GONE_BY;
+        // A coin that a service or a fine took is not the signer's payment, even if it has the same receiver.
+        return received == receiver && state.hops.kind(next).isSpentByHolder()
+                ? LedgerStatus.ALREADY_TRANSFERRED
+                : LedgerStatus.HOP_GONE_BY;
     }
 
     /** Number of the hop by which a coin left its holder at a hop gone by. */

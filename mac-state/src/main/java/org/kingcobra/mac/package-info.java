@@ -4,6 +4,8 @@
  * Open {@link org.kingcobra.mac.Ledger} first, as a user {@link org.kingcobra.mac.MacClient}.
  */
 @NullMarked
+@Namespace("mac")
 package org.kingcobra.mac;
 
 import org.jspecify.annotations.NullMarked;
+import org.kingcobra.bft.schema.Namespace;

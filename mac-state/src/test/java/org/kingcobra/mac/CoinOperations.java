@@ -268,6 +268,7 @@ final class CoinOperations {
         }
         int moves = ledger.ledger.path(new CoinId(serial)).hopsClaimed() - 1;
         if (wasHers && moves > coin.moves()) {
+            coin.finedAt.add(coin.moves());
             model.known.add(beneficiary); // a fine is no expense of the coin's
             model.move(serial, beneficiary);
         }

@@ -28,12 +28,12 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.JointTransaction.Payment;
@@ -162,8 +162,10 @@ class JointTransactionTest {
         refused(
                 LedgerStatus.FOR_ANOTHER_LEDGER,
                 JointTransaction.of(Digest.ZERO, List.of(BOB_PAYS)).signUnchecked(BOB));
-        Cast two = Cast.withThreeCoins(new Mount(3, "second", space -> new Ledger(Cast.CONFIGURATION, space)));
-        assertEquals(LedgerStatus.FOR_ANOTHER_LEDGER, LedgerStatus.of(two.does(BOB, LedgerCommands.commit(SWAP), 3)));
+        Digest second = JointTransaction.ledgerId(ServiceHarness.groupId(), "second");
+        refused(
+                LedgerStatus.FOR_ANOTHER_LEDGER,
+                new JointTransaction(second, List.of(BOB_PAYS), List.of(ByteString.EMPTY)).signUnchecked(BOB));
     }
 
     @Test

@@ -18,6 +18,9 @@ final class LedgerModel {
     static final class Coin {
         final long value;
         final List<Integer> trail = new ArrayList<>();
+        /** The hops at which a fine took it from its holder. */
+        final Set<Integer> finedAt = new TreeSet<>();
+
         Condition condition = Condition.FREE;
         /** What it did in this period. */
         int worn;
@@ -82,7 +85,9 @@ final class LedgerModel {
             return LedgerStatus.NOT_THE_OWNER;
         }
         if (hop < coin.moves()) {
-            return coin.trail.get(hop + 1) == receiver ? LedgerStatus.ALREADY_TRANSFERRED : LedgerStatus.HOP_GONE_BY;
+            return coin.trail.get(hop + 1) == receiver && !coin.finedAt.contains(hop)
+                    ? LedgerStatus.ALREADY_TRANSFERRED
+                    : LedgerStatus.HOP_GONE_BY;
         }
         return switch (coin.condition) {
             case FREE ->

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
@@ -13,6 +14,7 @@ import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -51,6 +53,7 @@ final class PureLedger {
     private final StateSpace space = new StateSpace(Ledger.NAME, journal);
     private final LedgerConfiguration configuration;
     private final TransferRule.Factory rules;
+    private final Dispatcher dispatcher;
     final Ledger ledger;
     private long sequence;
     private long nowMicros;
@@ -58,7 +61,8 @@ final class PureLedger {
     PureLedger(LedgerConfiguration configuration, TransferRule.Factory rules) {
         this.configuration = configuration;
         this.rules = rules;
-        ledger = new Ledger(configuration, space, rules);
+        dispatcher = Services.define(space, service -> new Ledger(configuration, service, rules));
+        ledger = (Ledger) dispatcher.implementation();
         journal.commit();
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
@@ -13,6 +14,7 @@ import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
@@ -39,7 +41,8 @@ public final class LoneLedger {
     private final ClientId[] people = new ClientId[RandomTransfers.PEOPLE];
     private final Journal journal = new Journal();
     private final StateSpace space = new StateSpace(Ledger.NAME, journal);
-    private final Ledger ledger = new Ledger(LedgerConfiguration.usual(MINT, Long.MAX_VALUE), space);
+    private final Dispatcher ledger =
+            Services.define(space, service -> new Ledger(LedgerConfiguration.usual(MINT, Long.MAX_VALUE), service));
     private final RandomTransfers source;
     private final List<Ordered> batch = new ArrayList<>();
     private final int coins;

@@ -4,6 +4,7 @@ import com.google.common.math.LongMath;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Context;
@@ -32,6 +33,14 @@ public final class Invocation {
     /** The client that signed the command. In a timer, it is the client whose command set the timer. */
     public ClientId client() {
         return command.client();
+    }
+
+    /**
+     * The tag of the service that made this request by {@link #call}. It is empty for a client's own request, also if a
+     * service has only forwarded it. So a handler can keep a command for services.
+     */
+    public OptionalInt caller() {
+        return context.caller();
     }
 
     /** The group's agreed time. It is the same on every replica, and never goes back. */
@@ -114,7 +123,7 @@ public final class Invocation {
      * @throws RefusedException if that service refuses. Unless the handler catches it, the whole command is refused alike
      */
     public <R> R call(Request<R> request) {
-        Reply reply = context.forward(NamedRequest.TAG, NamedRequest.payloadOf(request));
+        Reply reply = context.call(NamedRequest.payloadOf(request));
         return NamedRequest.answer(request, reply).orThrow();
     }
 

@@ -14,7 +14,9 @@ public enum HopKind {
      * Out of a larger coin that the ledger broke into change for its holder. The hop before is the newest of that coin, whose trail
      * goes on from there.
      */
-    CHANGED(4);
+    CHANGED(4),
+    /** By a service on behalf of the holder before, whose signature need not have named this coin. */
+    PAID(5);
 
     private final int code;
 

@@ -8,12 +8,14 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
@@ -90,13 +92,13 @@ final class CommandContext {
 
     /** Executes the command in its service, and passes on the events that follow from it. */
     Reply apply(Route route) {
-        Reply reply = execute(route, command);
+        Reply reply = execute(route, command, OptionalInt.empty());
         return reply.effective() ? heardAbove(reply) : reply;
     }
 
-    private Reply execute(Route route, Ordered ordered) {
+    private Reply execute(Route route, Ordered ordered, OptionalInt caller) {
         Service service = enter(route.position());
-        View view = new View(route.position());
+        View view = new View(route.position(), caller);
         return route.request().isPresent()
                 ? ((Dispatcher) service).call(route.request().get(), ordered, view)
                 : service.apply(ordered, view);
@@ -189,9 +191,15 @@ final class CommandContext {
     /** The context as one service sees it. */
     private final class View implements Context {
         private final int position;
+        private final OptionalInt caller;
 
         View(int position) {
+            this(position, OptionalInt.empty());
+        }
+
+        View(int position, OptionalInt caller) {
             this.position = position;
+            this.caller = caller;
         }
 
         @Override
@@ -200,7 +208,21 @@ final class CommandContext {
         }
 
         @Override
+        public OptionalInt caller() {
+            return caller;
+        }
+
+        @Override
+        public Reply call(ByteString request) {
+            return nested(NamedRequest.TAG, request, OptionalInt.of(services.tag(position)));
+        }
+
+        @Override
         public Reply forward(int service, ByteString payload) {
+            return nested(service, payload, OptionalInt.empty());
+        }
+
+        private Reply nested(int service, ByteString payload, OptionalInt author) {
             Route route = services.route(service, payload);
             if (route.refusal().isPresent()) {
                 return route.refusal().get();
@@ -217,7 +239,7 @@ final class CommandContext {
             checkState(callDepth < CALL_DEPTH_MAX, "expected calls between services at most %s deep", CALL_DEPTH_MAX);
             callDepth++;
             try {
-                return undoneUnlessEffective(() -> execute(route, inner));
+                return undoneUnlessEffective(() -> execute(route, inner, author));
             } finally {
                 callDepth--;
             }

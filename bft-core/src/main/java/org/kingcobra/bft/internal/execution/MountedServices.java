@@ -206,6 +206,10 @@ final class MountedServices {
         return mounted.get(position).service;
     }
 
+    int tag(int position) {
+        return mounted.get(position).range.tag();
+    }
+
     String name(int position) {
         return mounted.get(position).space.name();
     }

@@ -1,0 +1,166 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.ALICE;
+import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.MINT;
+import static org.kingcobra.mac.Cast.spend;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.ledger.HopKind;
+
+/** A typed service moves its client's coins. Alice holds coins 1 and 2 of 10, and Bob coin 3 of 100. */
+class MoneyTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final int RELAY = 77;
+
+    record Run() implements Command<Boolean> {}
+
+    private enum Refusal {
+        CHANGED_ITS_MIND
+    }
+
+    private final List<Object> answers = new ArrayList<>();
+    private Function<Invocation, ?> next = call -> true;
+
+    private final Cast cast = Cast.withThreeCoins(
+            new Mount(
+                    RELAY,
+                    "relay",
+                    space -> (command, context) -> context.forward(NamedRequest.TAG, command.payload())),
+            Services.mount("shop", service -> {
+                service.command(Run.class, (run, call) -> answers.add(next.apply(call)));
+                service.timer(Run.class, (run, call) -> answers.add(next.apply(call)));
+                return this;
+            }));
+
+    private void inShop(Identity client, Function<Invocation, ?> handler) {
+        next = handler;
+        cast.harness.client(client).call(new Run());
+        assertEquals(List.of(), cast.ledger().audit());
+    }
+
+    @SuppressWarnings("unchecked") // It is the request's answer.
+    private <R> R viaShop(Identity client, Request<R> request) {
+        inShop(client, call -> call.call(request));
+        return (R) answers.get(answers.size() - 1);
+    }
+
+    private void refused(Enum<?> reason, Runnable command) {
+        var root = cast.harness.stateRoots().get(Ledger.NAME);
+        RefusedException refusal = assertThrows(RefusedException.class, command::run);
+        assertEquals(reason.name(), refusal.status().name());
+        assertEquals(root, cast.harness.stateRoots().get(Ledger.NAME));
+    }
+
+    private List<Long> balances() {
+        return List.of(ALICE, BOB, CAROL).stream()
+                .map(each -> cast.ledger().balance(each.id()))
+                .toList();
+    }
+
+    @Test
+    void anAmountIsPaidExactlyWithChange() {
+        List<CoinId> paid = viaShop(BOB, new Money.Pay(CAROL.id(), 37));
+        assertEquals(List.of(20L, 63L, 37L), balances());
+        assertEquals(37, paid.stream().mapToLong(cast.ledger()::value).sum());
+        assertEquals(
+                HopKind.PAID,
+                cast.ledger()
+                        .trail(paid.get(0))
+                        .orElseThrow()
+                        .steps()
+                        .get(0)
+                        .facts()
+                        .kind());
+        assertEquals(List.of(), viaShop(BOB, new Money.Pay(CAROL.id(), 0)));
+    }
+
+    @Test
+    void namedCoinsArePaidAllOrNone() {
+        refused(
+                LedgerStatus.NOT_THE_OWNER,
+                () -> viaShop(ALICE, new Money.PayCoins(CAROL.id(), List.of(new CoinId(1), new CoinId(3)))));
+        assertEquals(10, viaShop(ALICE, new Money.PayCoins(CAROL.id(), List.of(new CoinId(2)))));
+        assertEquals(List.of(10L, 100L, 10L), balances());
+    }
+
+    @Test
+    void aRefusalOfEitherServiceLeavesNoPaymentAndNoChange() {
+        refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> viaShop(ALICE, new Money.Pay(BOB.id(), 21)));
+        refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> viaShop(CAROL, new Money.Pay(BOB.id(), 1)));
+        refused(LedgerStatus.AMOUNT_NOT_POSITIVE, () -> viaShop(ALICE, new Money.Pay(BOB.id(), -1)));
+        refused(
+                Refusal.CHANGED_ITS_MIND,
+                () -> inShop(BOB, call -> {
+                    call.call(new Money.Pay(CAROL.id(), 37));
+                    throw new RefusedException(Refusal.CHANGED_ITS_MIND);
+                }));
+    }
+
+    @Test
+    void manySmallCoinsDoNotHideALargeOne() {
+        cast.done(MINT, LedgerCommands.mint(1, 9_000, CAROL.id()));
+        refused(LedgerStatus.AMOUNT_NOT_PAYABLE, () -> viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)));
+        cast.done(MINT, LedgerCommands.mint(100, 1, CAROL.id()));
+        assertEquals(4_051, viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)).size());
+    }
+
+    @Test
+    void aClientCannotActAsAServiceEvenThroughARelay() {
+        Money.Pay pay = new Money.Pay(CAROL.id(), 1);
+        refused(LedgerStatus.ONLY_FOR_SERVICES, () -> cast.harness.client(BOB).call(pay));
+        assertTrue(cast.harness.execute(BOB, RELAY, NamedRequest.payloadOf(pay)).is(LedgerStatus.ONLY_FOR_SERVICES));
+    }
+
+    @Test
+    void onlyTheServiceClosesItsEscrow() {
+        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 37, MINUTE)).escrow();
+        assertEquals(List.of(20L, 63L, 0L), balances());
+        refused(LedgerStatus.HELD_BY_A_SERVICE, () -> cast.harness.client(BOB).call(new Money.Release(escrow)));
+        refused(LedgerStatus.HELD_BY_A_SERVICE, () -> cast.harness.client(CAROL).call(new Money.Refund(escrow)));
+        viaShop(ALICE, new Money.Release(escrow));
+        assertEquals(List.of(20L, 63L, 37L), balances());
+        refused(LedgerStatus.ESCROW_UNKNOWN, () -> viaShop(ALICE, new Money.Release(escrow)));
+    }
+
+    @Test
+    void aTimerActsForItsClientAndMayRefundAfterTheDeadline() {
+        EscrowId escrow = viaShop(ALICE, new Money.HoldCoins(CAROL.id(), List.of(new CoinId(1)), MINUTE))
+                .escrow();
+        inShop(ALICE, call -> call.after(MINUTE, new Run()));
+        next = call -> {
+            call.call(new Money.Refund(escrow));
+            return call.call(new Money.Pay(BOB.id(), 15));
+        };
+        cast.harness.advance(MINUTE);
+        assertEquals(List.of(5L, 115L, 0L), balances());
+    }
+
+    @Test
+    void aCoinThatAServiceChoseIsNoEvidenceAndNoTransferOfTheHolder() {
+        PaymentSlip slip =
+                PaymentSlip.sign(ServiceHarness.groupId(), BOB, 0, List.of(spend(3, 0, ALICE)), Long.MAX_VALUE);
+        viaShop(BOB, new Money.Pay(CAROL.id(), 100));
+        assertEquals(Optional.of(CAROL.id()), cast.ledger().owner(new CoinId(3)));
+        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, LedgerCommands.redeem(slip));
+        cast.refused(LedgerStatus.HOP_GONE_BY, BOB, LedgerCommands.transfer(List.of(spend(3, 0, CAROL))));
+    }
+}
