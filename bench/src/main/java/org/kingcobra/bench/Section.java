@@ -26,6 +26,7 @@ enum Section {
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
     ASYNC("(embedded|tls)-async-closed-1-0"),
     JOIN("ours-join"),
+    INVENTORY("inventory-(bytes|typed)-(1|100)"),
     BACKUP("ours-backup"),
     STRANGERS("listed-(calm|flooded)-(1|8)|listed-(calm|redialed)-handshakes");
 
@@ -57,6 +58,7 @@ enum Section {
             case ENDLESS -> new EndlessSection(stage).run();
             case TLS -> ProcessSection.tls(stage, Durability.DURABLE);
             case ASYNC -> ProcessSection.tls(stage, Durability.ASYNC);
+            case INVENTORY -> InventorySection.run(stage);
             case JOIN -> ProcessSection.join(stage);
             case BACKUP -> BackupSection.run(stage);
             case STRANGERS -> StrangerSection.run(stage);
