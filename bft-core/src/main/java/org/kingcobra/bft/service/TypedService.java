@@ -51,7 +51,7 @@ final class TypedService implements Dispatcher {
     private static final int REQUEST_STEPS = 64;
     private static final int STEPS_PER_DENSE_BYTE = 2;
     /** One clock reading begins no further timer after this much work, and likewise no further lapse. */
-    private static final long DUE_STEPS_MAX = 1 << 20;
+    private static final long DUE_STEPS_MAX = 1 << 21;
 
     private record Handler(Declaration declaration, BiFunction<Object, Invocation, ?> function) {}
 
