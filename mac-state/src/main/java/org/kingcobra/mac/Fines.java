@@ -9,9 +9,9 @@ import org.kingcobra.mac.ledger.HopKind;
 /** Takes an amount from a participant, with coins that the ledger chooses. */
 final class Fines {
     private final LedgerState state;
-    private final CoinSelection selection;
+    private final ChangeMaker selection;
 
-    Fines(LedgerState state, CoinSelection selection) {
+    Fines(LedgerState state, ChangeMaker selection) {
         this.state = state;
         this.selection = selection;
     }
@@ -19,7 +19,7 @@ final class Fines {
     /** Returns the value that went over: the amount, if the offender has it in free coins and the denominations allow it. */
     long fine(ClientId offenderId, ClientId beneficiaryId, long amountMax, Ordered cause) {
         int offender = state.participants.number(offenderId);
-        if (offender == 0 || !state.hasRoom(2 * CoinSelection.COINS_MAX, beneficiaryId)) {
+        if (offender == 0 || !state.hasRoom(2 * ChangeMaker.COINS_MAX, beneficiaryId)) {
             return 0;
         }
         Stamp stamp = new Stamp(cause.sequence(), cause.index());

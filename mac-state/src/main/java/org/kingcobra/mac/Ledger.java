@@ -74,7 +74,7 @@ public final class Ledger implements Service, StakeRegistry {
         transactionDesk = new TransactionDesk(state, rule, escrows, space);
         reaper = new Reaper(state, space);
         retiring = new Retiring(state, rule, columns, reaper);
-        CoinSelection selection = new CoinSelection(state, reaper);
+        ChangeMaker selection = new ChangeMaker(state, reaper);
         fines = new Fines(state, selection);
         queries = new LedgerQueries(state, escrows, rootProofs);
 

@@ -18,9 +18,9 @@ import org.kingcobra.mac.ledger.HopKind;
 final class ServicePayments {
     private final LedgerState state;
     private final EscrowDesk escrowDesk;
-    private final CoinSelection selection;
+    private final ChangeMaker selection;
 
-    ServicePayments(LedgerState state, EscrowDesk escrowDesk, CoinSelection selection) {
+    ServicePayments(LedgerState state, EscrowDesk escrowDesk, ChangeMaker selection) {
         this.state = state;
         this.escrowDesk = escrowDesk;
         this.selection = selection;

@@ -17,7 +17,7 @@ import org.kingcobra.mac.ledger.HopKind;
  * Chooses a holder's free coins for an amount. Large coins go first. If none fits what is left, one is broken into change:
  * it is retired, and its holder gets smaller coins of the same value, whose trails lead back to it.
  */
-final class CoinSelection {
+final class ChangeMaker {
     /** Coins that one selection holds, and that each part of a broken coin becomes. */
     static final int COINS_MAX = 4_096;
 
@@ -29,7 +29,7 @@ final class CoinSelection {
     private final LedgerState state;
     private final Reaper reaper;
 
-    CoinSelection(LedgerState state, Reaper reaper) {
+    ChangeMaker(LedgerState state, Reaper reaper) {
         this.state = state;
         this.reaper = reaper;
     }
