@@ -210,7 +210,7 @@ class JointTradeSimulationTest {
         @Override
         protected void step() {
             rethrowFailure();
-            if (task.isDone()) {
+            if (task.isDone() && bazaar.setting.clients().size() > 1) { // Shrinking may leave one trader.
                 MacClient wallet = new MacClient(client.orElseThrow());
                 int choice = random.below(6);
                 if (choice == 0) {

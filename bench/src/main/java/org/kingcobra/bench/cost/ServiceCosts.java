@@ -6,6 +6,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -25,6 +27,11 @@ public final class ServiceCosts {
         /** One command as often as an envelope holds it. */
         public static Asked often(Identity client, int service, ByteString command) {
             return new Asked(client, service, Collections.nCopies(timesInAnEnvelope(command.size()), command));
+        }
+
+        /** One request to a typed service as often as an envelope holds it. */
+        public static Asked often(Identity client, Request<?> request) {
+            return often(client, NamedRequest.TAG, NamedRequest.payloadOf(request));
         }
     }
 

@@ -115,7 +115,7 @@ public final class CausalGraph {
                 EventStamp stamp =
                         extendChain(vertex.causes.stream().map(this::stamp).toList());
                 stamps.put(vertex.event.name(), stamp);
-                components += stamp.vector().size();
+                components += stamp.frontier().size();
                 checkArgument(
                         components <= VECTOR_COMPONENTS_MAX,
                         "expected at most %s components in all vector clocks; split the graph",
@@ -136,9 +136,9 @@ public final class CausalGraph {
 
     private EventStamp extendChain(List<EventStamp> causes) {
         int chain = causes.stream()
-                .flatMap(cause -> cause.vector().entrySet().stream())
-                .filter(seen -> seen.getValue().equals(chainLengths.get(seen.getKey())))
-                .mapToInt(Map.Entry::getKey)
+                .flatMap(cause -> cause.frontier().stream())
+                .filter(seen -> seen.number() == chainLengths.get(seen.process()))
+                .mapToInt(EventId::process)
                 .min()
                 .orElse(chainLengths.size());
         if (chain == chainLengths.size()) {
@@ -212,8 +212,8 @@ public final class CausalGraph {
     /** Pairs of events of which one happened before the other. */
     public long orderedPairs() {
         return stamps.values().stream()
-                        .flatMap(stamp -> stamp.vector().values().stream())
-                        .mapToLong(Long::longValue)
+                        .flatMap(stamp -> stamp.frontier().stream())
+                        .mapToLong(EventId::number)
                         .sum()
                 - stamps.size();
     }

@@ -1,8 +1,5 @@
 package org.kingcobra.bft.time;
 
-import static org.kingcobra.bft.time.EventNetCommands.parseTrusted;
-
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,29 +8,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Statuses;
-import org.kingcobra.bft.internal.wire.NetPage;
-import org.kingcobra.bft.internal.wire.NetSummary;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.time.EventNetRequests.AppendEvent;
+import org.kingcobra.bft.time.EventNetRequests.CreateNet;
+import org.kingcobra.bft.time.EventNetRequests.DeleteNet;
+import org.kingcobra.bft.time.EventNetRequests.GetEvents;
+import org.kingcobra.bft.time.EventNetRequests.GetNet;
+import org.kingcobra.bft.time.EventNetRequests.NetRemoved;
+import org.kingcobra.bft.time.EventNetRequests.NetSummary;
 
 /**
- * One identity's access to a group's {@link EventNetService}, which states the limits. A refusal is an {@link Answer} with an
- * {@link EventNetStatus}. Futures fail as those of {@link Client} do. Any client may read any net. Safe to use from any thread.
+ * One identity's access to a group's {@link EventNetService}. Any client may read any net. Safe to use from any thread.
+ * A refusal is an {@link Answer} with an {@link EventNetStatus}. Futures fail as those of {@link Client} do.
+ * An argument beyond the limits in {@link EventNetRequests} throws an {@link IllegalArgumentException}.
  */
 public final class EventNetClient {
-    /**
-     * A net at one moment. Both lists have one element for each process.
-     *
-     * @param newest the number of the process's newest event; 0 if it has none
-     */
-    public record Summary(List<ClientId> writers, List<Long> newest) {
-        public Summary {
-            writers = List.copyOf(writers);
-            newest = List.copyOf(newest);
-        }
-    }
-
     private final Client client;
 
     public EventNetClient(Client client) {
@@ -46,34 +35,26 @@ public final class EventNetClient {
      * @param writers the client of process 0, 1, and so on; one client may write several processes
      */
     public CompletableFuture<Answer<NetId>> create(String name, List<ClientId> writers) {
-        return answer(
-                client.submit(EventNetService.TAG, EventNetCommands.create(name, writers)),
-                result -> new NetId(parseTrusted(NetSummary.parser(), result).getNet()));
+        return client.submit(new CreateNet(name, writers));
     }
 
     /** Records the next event of one of this client's processes, after the given causes. */
     public CompletableFuture<Answer<RecordedEvent>> append(
             NetId net, int process, NetEvent event, List<EventId> causes) {
-        return answer(
-                client.submit(EventNetService.TAG, EventNetCommands.append(net, process, event, causes)),
-                RecordedEvent::decode);
+        return client.submit(new AppendEvent(net, process, event, causes));
     }
 
     /** Deletes a net that this client created, with all its events. */
     public CompletableFuture<Answer<Answer.Done>> delete(NetId net) {
-        return answer(client.submit(EventNetService.TAG, EventNetCommands.delete(net)), result -> Answer.Done.DONE);
+        return client.submit(new DeleteNet(net));
     }
 
-    public CompletableFuture<Answer<Summary>> summary(NetId net) {
-        return answer(client.submitRead(EventNetService.TAG, EventNetCommands.summary(net)), result -> {
-            NetSummary summary = parseTrusted(NetSummary.parser(), result);
-            return new Summary(
-                    summary.getWritersList().stream().map(ClientId::new).toList(), summary.getNewestList());
-        });
+    public CompletableFuture<Answer<NetSummary>> summary(NetId net) {
+        return client.submit(new GetNet(net));
     }
 
     public CompletableFuture<Answer<RecordedEvent>> event(NetId net, EventId id) {
-        return then(page(net, id, id.number()), page -> done(page.get(0)));
+        return then(client.submit(new GetEvents(net, id, id.number())), page -> done(page.get(0)));
     }
 
     /** How the first event stands to the second. With both stamps at hand, {@link EventStamp#relationTo} needs no group. */
@@ -88,15 +69,12 @@ public final class EventNetClient {
      * The answer is {@link EventNetStatus#EVENT_FORGOTTEN} if a process replaces all its events during the call.
      */
     public CompletableFuture<Answer<List<RecordedEvent>>> events(NetId net) {
-        return then(summary(net), summary -> collect(net, summary.newest, new EventId(0, 1), new ArrayList<>()));
+        return then(summary(net), summary -> collect(net, summary.newest(), new EventId(0, 1), new ArrayList<>()));
     }
 
     /** Reports each net that is deleted, lapses or is displaced from now on. */
     public Client.Subscription onRemovals(Consumer<NetId> listener) {
-        return client.subscribe(
-                EventNetService.REMOVALS_TOPIC,
-                event -> listener.accept(
-                        new NetId(event.payload().asReadOnlyByteBuffer().getLong())));
+        return client.on(NetRemoved.class, removed -> listener.accept(removed.net()));
     }
 
     private CompletableFuture<Answer<List<RecordedEvent>>> collect(
@@ -108,26 +86,11 @@ public final class EventNetClient {
         if (next.number() > newest.get(next.process())) {
             return collect(net, newest, new EventId(next.process() + 1, 1), found);
         }
-        return then(page(net, next, newest.get(next.process())), page -> {
+        return then(client.submit(new GetEvents(net, next, newest.get(next.process()))), page -> {
             found.addAll(page);
             long last = page.get(page.size() - 1).id().number();
             return collect(net, newest, new EventId(next.process(), last + 1), found);
         });
-    }
-
-    private CompletableFuture<Answer<List<RecordedEvent>>> page(NetId net, EventId first, long lastNumber) {
-        return answer(
-                client.submitRead(EventNetService.TAG, EventNetCommands.page(net, first, lastNumber)),
-                result -> parseTrusted(NetPage.parser(), result).getEntriesList().stream()
-                        .map(RecordedEvent::decode)
-                        .toList());
-    }
-
-    private static <T> CompletableFuture<Answer<T>> answer(
-            CompletableFuture<Reply> future, Function<ByteString, T> value) {
-        return future.thenApply(reply -> reply.isDone()
-                ? Answer.done(value.apply(reply.result()))
-                : Answer.refused(Statuses.of(reply), reply.text()));
     }
 
     private static <T, U> CompletableFuture<Answer<U>> then(

@@ -2,7 +2,9 @@ package org.kingcobra.bft.time;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedMap;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,12 +16,14 @@ import java.util.TreeMap;
  *
  * @param process the sequence of events that this one belongs to, from 0
  * @param lamport the number of events on the longest causal path that ends here, from 1
- * @param vector for each process, how many of its events are this one or happened before it; zeros are left out
+ * @param frontier the vector clock: the newest event of each process that is this one or happened before it, by process
  */
-public record EventStamp(int process, long lamport, SortedMap<Integer, Long> vector) {
+public record EventStamp(int process, long lamport, List<EventId> frontier) {
     /** Lamport's total order, which puts every cause before its effects: by Lamport clock, then by process. */
     public static final Comparator<EventStamp> TOTAL_ORDER =
             Comparator.comparingLong(EventStamp::lamport).thenComparingInt(EventStamp::process);
+
+    private static final Comparator<EventId> BY_PROCESS = Comparator.comparingInt(EventId::process);
 
     /** How one event stands to another. */
     public enum Relation {
@@ -30,8 +34,9 @@ public record EventStamp(int process, long lamport, SortedMap<Integer, Long> vec
     }
 
     public EventStamp {
-        vector = ImmutableSortedMap.copyOf(vector);
-        checkArgument(lamport >= 1 && vector.containsKey(process), "expected clocks that count the event itself");
+        frontier = List.copyOf(frontier);
+        checkArgument(Comparators.isInStrictOrder(frontier, BY_PROCESS), "expected each process once, in order");
+        checkArgument(lamport >= 1 && count(frontier, process) > 0, "expected clocks that count the event itself");
     }
 
     /** The stamp of a new event. The process's previous event must be among the causes or have happened before one. */
@@ -40,10 +45,15 @@ public record EventStamp(int process, long lamport, SortedMap<Integer, Long> vec
         long lamport = 0;
         for (EventStamp cause : causes) {
             lamport = Math.max(lamport, cause.lamport);
-            cause.vector.forEach((other, count) -> vector.merge(other, count, Math::max));
+            cause.frontier.forEach(seen -> vector.merge(seen.process(), seen.number(), Math::max));
         }
         vector.merge(process, 1L, Long::sum);
-        return new EventStamp(process, lamport + 1, vector);
+        return new EventStamp(
+                process,
+                lamport + 1,
+                vector.entrySet().stream()
+                        .map(seen -> new EventId(seen.getKey(), seen.getValue()))
+                        .toList());
     }
 
     public EventId id() {
@@ -52,7 +62,19 @@ public record EventStamp(int process, long lamport, SortedMap<Integer, Long> vec
 
     /** One component of the vector clock. */
     public long count(int ofProcess) {
-        return vector.getOrDefault(ofProcess, 0L);
+        return count(frontier, ofProcess);
+    }
+
+    private static long count(List<EventId> frontier, int process) {
+        int index = process < 0 ? -1 : Collections.binarySearch(frontier, new EventId(process, 1), BY_PROCESS);
+        return index < 0 ? 0 : frontier.get(index).number();
+    }
+
+    /** For each process, how many of its events are this one or happened before it. Zeros are left out. */
+    public SortedMap<Integer, Long> vector() {
+        return frontier.stream()
+                .collect(ImmutableSortedMap.toImmutableSortedMap(
+                        Comparator.naturalOrder(), EventId::process, EventId::number));
     }
 
     /** Whether a causal path leads from this event to the other. No event happened before itself. */

@@ -2,15 +2,10 @@ package org.kingcobra.bft.time;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
-import org.kingcobra.bft.internal.wire.NetEntry;
 import org.kingcobra.bft.time.CausalGraph.Edge;
 
 /**
@@ -49,37 +44,5 @@ public record RecordedEvent(
                     .forEach(cause -> edges.add(new Edge(requireNonNull(names.get(cause)), name)));
         }
         return CausalGraph.of(events, edges);
-    }
-
-    ByteString encode() {
-        NetEntry.Builder entry = NetEntry.newBuilder()
-                .setEvent(event.toString())
-                .setProcess(stamp.process())
-                .setLamport(stamp.lamport())
-                .setSequence(sequence)
-                .setAgreedTimeMicros(agreedTimeMicros);
-        causes.forEach(cause -> entry.addCauses(EventNetCommands.encode(cause)));
-        IntStream.rangeClosed(0, stamp.vector().lastKey()).forEach(process -> entry.addVector(stamp.count(process)));
-        return entry.build().toByteString();
-    }
-
-    static RecordedEvent decode(ByteString bytes) {
-        NetEntry entry = EventNetCommands.parseTrusted(NetEntry.parser(), bytes);
-        return new RecordedEvent(
-                NetEvent.parse(entry.getEvent()),
-                entry.getCausesList().stream().map(EventNetCommands::decode).toList(),
-                stampOf(entry),
-                entry.getSequence(),
-                entry.getAgreedTimeMicros());
-    }
-
-    static EventStamp stampOf(NetEntry entry) {
-        SortedMap<Integer, Long> vector = new TreeMap<>();
-        for (int process = 0; process < entry.getVectorCount(); process++) {
-            if (entry.getVector(process) > 0) {
-                vector.put(process, entry.getVector(process));
-            }
-        }
-        return new EventStamp(entry.getProcess(), entry.getLamport(), vector);
     }
 }

@@ -10,17 +10,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Status;
-import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.bft.time.EventNetRequests.AppendEvent;
+import org.kingcobra.bft.time.EventNetRequests.CreateNet;
+import org.kingcobra.bft.time.EventNetRequests.DeleteNet;
+import org.kingcobra.bft.time.EventNetRequests.GetEvents;
 
 class EventNetServiceTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
@@ -30,22 +36,28 @@ class EventNetServiceTest {
 
     private ServiceHarness replica = ServiceHarness.with(EventNetService.mount());
 
-    private Reply execute(Identity who, ByteString command) {
-        return replica.execute(who, EventNetService.TAG, command);
+    private <R> R call(Identity client, Request<R> request) {
+        return replica.client(client).call(request);
     }
 
-    private void refused(Status status, Identity who, ByteString command) {
+    private void refused(Enum<?> reason, Identity client, Request<?> request) {
+        refused(reason, client, NamedRequest.payloadOf(request));
+    }
+
+    private void refused(Enum<?> reason, Identity client, ByteString payload) {
         Digest root = replica.stateRoots().get(EventNetService.NAME);
-        assertEquals(status, Statuses.of(execute(who, command)));
+        assertEquals(
+                reason.name(),
+                replica.execute(client, NamedRequest.TAG, payload).statusName());
         assertEquals(root, replica.stateRoots().get(EventNetService.NAME));
     }
 
-    private static ByteString create(String name) {
-        return EventNetCommands.create(name, List.of(ALICE.id(), BOB.id()));
+    private static CreateNet create(String name) {
+        return new CreateNet(name, List.of(ALICE.id(), BOB.id()));
     }
 
-    private static ByteString append(int process, EventId... causes) {
-        return EventNetCommands.append(NET, process, NetEvent.of("e"), List.of(causes));
+    private static AppendEvent append(int process, EventId... causes) {
+        return new AppendEvent(NET, process, NetEvent.of("e"), List.of(causes));
     }
 
     @Test
@@ -81,9 +93,7 @@ class EventNetServiceTest {
                     bob.relation(net, notes.stamp("e9").id(), notes.stamp("e6").id())
                             .join()
                             .orThrow());
-            assertEquals(
-                    EventNetStatus.EVENT_UNKNOWN,
-                    bob.event(net, new EventId(1, 3)).join().status());
+            assertTrue(bob.event(net, new EventId(1, 3)).join().is(EventNetStatus.EVENT_UNKNOWN));
             IntStream.range(0, 130)
                     .mapToObj(i -> bob.append(net, 1, NetEvent.of("tick"), List.of()))
                     .toList()
@@ -101,34 +111,38 @@ class EventNetServiceTest {
     @Test
     void nobodyWritesForAnotherOrNamesAFutureCause() {
         refused(EventNetStatus.NET_UNKNOWN, ALICE, append(0));
-        Reply created = execute(ALICE, create("a")).orThrow();
-        assertEquals(created, execute(ALICE, create("a")));
-        refused(EventNetStatus.NET_NAME_TAKEN, ALICE, EventNetCommands.create("a", List.of(BOB.id())));
+        NetId created = call(ALICE, create("a"));
+        assertEquals(created, call(ALICE, create("a")));
+        refused(EventNetStatus.NET_NAME_TAKEN, ALICE, new CreateNet("a", List.of(BOB.id())));
         for (int process : new int[] {-1, 1, 2}) {
             refused(EventNetStatus.NOT_THE_WRITER, ALICE, append(process));
         }
         refused(EventNetStatus.EVENT_UNKNOWN, ALICE, append(0, new EventId(0, 1)));
-        refused(EventNetStatus.NOT_THE_NET_OWNER, BOB, EventNetCommands.delete(NET));
-        refused(HostStatus.MALFORMED_COMMAND, ALICE, append(0).concat(ByteString.fromHex("7801")));
-        execute(ALICE, EventNetCommands.delete(NET)).orThrow();
-        execute(ALICE, create("a")).orThrow();
+        refused(EventNetStatus.NOT_THE_NET_OWNER, BOB, new DeleteNet(NET));
+        refused(
+                HostStatus.MALFORMED_COMMAND,
+                ALICE,
+                new NamedRequest(
+                                "eventnet.AppendEvent",
+                                RecordCodec.of(AppendEvent.class)
+                                        .encode(append(0))
+                                        .concat(ByteString.fromHex("7801")))
+                        .encode());
+        call(ALICE, new DeleteNet(NET));
+        call(ALICE, create("a"));
         refused(EventNetStatus.NET_UNKNOWN, ALICE, append(0));
     }
 
     @Test
     void aFloodPushesOutOnlyItsOwnEventsAndStampsGoOn() {
-        execute(ALICE, EventNetCommands.create("a", Collections.nCopies(64, ALICE.id())))
-                .orThrow();
-        execute(ALICE, append(1)).orThrow();
-        EventStamp first =
-                RecordedEvent.decode(execute(ALICE, append(0)).result()).stamp();
-        replica.executeTogether(ALICE, EventNetService.TAG, Collections.nCopies(200, append(0)))
+        call(ALICE, new CreateNet("a", Collections.nCopies(64, ALICE.id())));
+        call(ALICE, append(1));
+        EventStamp first = call(ALICE, append(0)).stamp();
+        replica.executeTogether(ALICE, NamedRequest.TAG, Collections.nCopies(200, NamedRequest.payloadOf(append(0))))
                 .forEach(Reply::orThrow);
         replica = replica.restoredCopy();
         refused(EventNetStatus.EVENT_FORGOTTEN, ALICE, append(2, first.id()));
-        EventStamp last = RecordedEvent.decode(
-                        execute(ALICE, append(0, new EventId(1, 1))).orThrow().result())
-                .stamp();
+        EventStamp last = call(ALICE, append(0, new EventId(1, 1))).stamp();
         assertEquals(Map.of(0, 202L, 1, 1L), last.vector());
         assertTrue(first.happenedBefore(last));
     }
@@ -137,25 +151,25 @@ class EventNetServiceTest {
     void placesAreLimitedAndUnusedNetsYieldOrLapse() {
         replica.advanceTo(DAY_MICROS);
         IntStream.range(0, 64)
-                .forEach(i -> execute(i < 8 ? ALICE : ServiceHarness.identity("owner " + i / 8), create("n" + i))
-                        .orThrow());
+                .forEach(i -> call(i < 8 ? ALICE : ServiceHarness.identity("owner " + i / 8), create("n" + i)));
         refused(EventNetStatus.NET_QUOTA_EXHAUSTED, ALICE, create("more"));
         refused(EventNetStatus.TOO_MANY_NETS, BOB, create("more"));
         replica.advanceTo(3 * DAY_MICROS);
-        execute(ALICE, append(0)).orThrow();
-        execute(BOB, create("more")).orThrow();
-        refused(EventNetStatus.NET_UNKNOWN, ALICE, EventNetCommands.delete(new NetId(2)));
+        call(ALICE, append(0));
+        call(BOB, create("more"));
+        refused(EventNetStatus.NET_UNKNOWN, ALICE, new DeleteNet(new NetId(2)));
         replica.advanceTo(32 * DAY_MICROS);
-        refused(EventNetStatus.NET_UNKNOWN, ALICE, EventNetCommands.delete(new NetId(3)));
-        execute(ALICE, append(0)).orThrow();
+        refused(EventNetStatus.NET_UNKNOWN, ALICE, new DeleteNet(new NetId(3)));
+        call(ALICE, append(0));
     }
 
     @Test
     void damagedCommandsAndQueriesAreAnswered() {
-        execute(ALICE, create("a")).orThrow();
-        execute(BOB, append(1)).orThrow();
-        for (ByteString bytes :
-                List.of(create("a"), append(0, new EventId(1, 1)), EventNetCommands.page(NET, new EventId(1, 1), 1))) {
+        call(ALICE, create("a"));
+        call(BOB, append(1));
+        for (Request<?> request :
+                List.of(create("a"), append(0, new EventId(1, 1)), new GetEvents(NET, new EventId(1, 1), 1))) {
+            ByteString bytes = NamedRequest.payloadOf(request);
             List<ByteString> damaged = IntStream.range(0, bytes.size() * Byte.SIZE)
                     .mapToObj(bit -> {
                         byte[] changed = bytes.toByteArray();
@@ -163,14 +177,45 @@ class EventNetServiceTest {
                         return ByteString.copyFrom(changed);
                     })
                     .toList();
-            replica.executeTogether(ALICE, EventNetService.TAG, damaged);
+            replica.executeTogether(ALICE, NamedRequest.TAG, damaged);
             replica.executeTogether(
                     ALICE,
                     HostCommands.TAG,
                     damaged.stream()
-                            .map(query -> HostCommands.read(EventNetService.TAG, query))
+                            .map(query -> HostCommands.read(NamedRequest.TAG, query))
                             .toList());
         }
         assertEquals(List.of(), replica.failures());
+    }
+
+    @Test
+    @Tag("full")
+    void theLargestEventsAndTheFullestNetStayWithinAClientsShareOfWork() {
+        call(ALICE, new CreateNet("a", Collections.nCopies(64, ALICE.id())));
+        NetEvent large = new NetEvent("e", Collections.nCopies(509, "p"), List.of());
+        for (int number = 0; number < 2; number++) {
+            List<EventId> causes = number == 0 ? List.of() : allProcesses(number);
+            IntStream.range(0, 64).forEach(process -> call(ALICE, new AppendEvent(NET, process, large, causes)));
+        }
+        assertEquals(
+                64,
+                call(ALICE, new AppendEvent(NET, 0, large, allProcesses(2)))
+                        .causes()
+                        .size());
+
+        NetId full = call(BOB, new CreateNet("b", List.of(BOB.id())));
+        ByteString small = NamedRequest.payloadOf(new AppendEvent(full, 0, NetEvent.of("e"), List.of()));
+        for (int i = 0; i < 8; i++) {
+            replica.executeTogether(BOB, NamedRequest.TAG, Collections.nCopies(1_000, small))
+                    .forEach(Reply::orThrow);
+        }
+        refused(EventNetStatus.EVENT_FORGOTTEN, BOB, new GetEvents(full, new EventId(0, 1), 1));
+        call(BOB, new DeleteNet(full));
+    }
+
+    private static List<EventId> allProcesses(long number) {
+        return IntStream.range(0, 64)
+                .mapToObj(process -> new EventId(process, number))
+                .toList();
     }
 }

@@ -1,0 +1,75 @@
+package org.kingcobra.bft.time;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Utf8;
+import java.util.List;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+
+/** The commands, queries and events of {@link EventNetService}. {@link EventNetClient} sends and explains them. */
+public final class EventNetRequests {
+    public static final int PROCESSES_MAX = 64;
+    public static final int CAUSES_MAX = 64;
+
+    /** Of a net's name and of an event's name. */
+    public static final int NAME_CHARACTERS_MAX = 200;
+
+    /** Of an event's vertex line in UTF-8. */
+    public static final int EVENT_BYTES_MAX = 1_024;
+
+    private EventNetRequests() {}
+
+    /** The writers are the clients of process 0, 1, and so on. */
+    public record CreateNet(String name, List<ClientId> writers) implements Command<NetId> {
+        public CreateNet {
+            checkName(name);
+            checkArgument(
+                    !writers.isEmpty() && writers.size() <= PROCESSES_MAX,
+                    "expected 1 to %s processes, got %s",
+                    PROCESSES_MAX,
+                    writers.size());
+        }
+    }
+
+    public record AppendEvent(NetId net, int process, NetEvent event, List<EventId> causes)
+            implements Command<RecordedEvent> {
+        public AppendEvent {
+            checkName(event.name());
+            checkArgument(causes.size() <= CAUSES_MAX, "expected at most %s causes, got %s", CAUSES_MAX, causes.size());
+            checkArgument(
+                    Utf8.encodedLength(event.toString()) <= EVENT_BYTES_MAX,
+                    "expected an event of at most %s bytes as text",
+                    EVENT_BYTES_MAX);
+        }
+    }
+
+    public record DeleteNet(NetId net) implements Command<Done> {}
+
+    public record GetNet(NetId net) implements Query<NetSummary> {}
+
+    /** Reads the first page of one process's kept events in a range of numbers. It is refused unless the last one is kept. */
+    public record GetEvents(NetId net, EventId first, long lastNumber) implements Query<List<RecordedEvent>> {
+        public GetEvents {
+            checkArgument(
+                    first.number() <= lastNumber, "expected a last number from %s, got %s", first.number(), lastNumber);
+        }
+    }
+
+    /**
+     * A net at one moment. Both lists have one element for each process.
+     *
+     * @param newest the number of the process's newest event; 0 if it has none
+     */
+    public record NetSummary(List<ClientId> writers, List<Long> newest) {}
+
+    /** A net was deleted, has lapsed or was displaced. */
+    public record NetRemoved(NetId net) {}
+
+    private static void checkName(String name) {
+        checkArgument(
+                name.length() <= NAME_CHARACTERS_MAX, "expected a name of at most %s characters", NAME_CHARACTERS_MAX);
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.time;
-
-import org.jspecify.annotations.NullMarked;
