@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
@@ -204,7 +205,7 @@ final class Reexecution implements Check, Order {
                 readClock(envelope, index);
                 return Optional.empty();
             }
-            if (!services.tags().contains(operation.service())) {
+            if (operation.service() != NamedRequest.TAG && !services.tags().contains(operation.service())) {
                 return Optional.of(Reply.refused(HostStatus.UNKNOWN_SERVICE));
             }
             Ordered command = new Ordered(
