@@ -43,6 +43,7 @@ public final class Inventory {
             holds.remove(hold.id());
             return change(hold.sku(), 0, -hold.amount());
         });
+        service.event(Expired.class);
         service.timer(Expired.class, (expired, call) -> {
             Hold hold = expired.hold();
             if (holds.remove(hold.id()).isPresent()) {

@@ -2,6 +2,7 @@ package org.kingcobra.bft;
 
 import java.util.List;
 import java.util.Set;
+import org.kingcobra.bft.schema.ApiSchema;
 
 /**
  * A typed service as the host sees it: it takes requests by name. {@code org.kingcobra.bft.service.Services} makes these, so
@@ -26,6 +27,9 @@ public interface Dispatcher extends Service {
 
     /** Whether the version in force has a command or query of this name. */
     boolean handles(String name);
+
+    /** Adds the commands, queries and events of the version in force. */
+    void describe(ApiSchema.Builder schema);
 
     /** Executes a command or query that it {@link #handles}. It throws a {@link RefusedException} to refuse. */
     Reply call(NamedRequest request, Ordered command, Context context);

@@ -113,7 +113,7 @@ class ArchitectureTest {
             Map.entry(INTERNAL + ".wire", ""),
             Map.entry(INTERNAL + ".engine", "bft"),
             Map.entry(INTERNAL + ".order", "crypto membership wire"),
-            Map.entry(INTERNAL + ".execution", "bft crypto engine membership order state wire"),
+            Map.entry(INTERNAL + ".execution", "bft crypto engine membership order schema state wire"),
             Map.entry(INTERNAL + ".client", "bft crypto execution membership order wire"),
             Map.entry(INTERNAL + ".transfer", "membership order state wire"),
             Map.entry(INTERNAL + ".log", "bft order state wire"),

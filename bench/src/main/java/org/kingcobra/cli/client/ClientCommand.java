@@ -13,15 +13,21 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,6 +56,9 @@ final class ClientCommand implements Callable<Integer> {
             description = "a request id: the command takes effect once, however often it is run")
     private @Nullable String id;
 
+    @Option(names = "--count", paramLabel = "N", description = "watch ends after N events; default: never")
+    private long count = Long.MAX_VALUE;
+
     @Parameters(arity = "1..*", paramLabel = "WORD", description = "a command and its arguments")
     private List<String> words;
 
@@ -58,17 +67,65 @@ final class ClientCommand implements Callable<Integer> {
         if (words.get(0).equals("key")) {
             return key();
         }
-        String line = String.join(" ", words);
+        if (words.get(0).equals("watch") || words.equals(List.of("schema"))) {
+            return connection.connected(Set.of(), this::watchOrPrintSchema);
+        }
+        // Without a key, the group's own schema decides whether the request is a query.
+        String first =
+                words.get(0).equals(Verb.CALL.word()) && connection.signer == null ? Verb.QUERY.word() : words.get(0);
+        String line = Stream.concat(Stream.of(first), words.stream().skip(1)).collect(Collectors.joining(" "));
         Verb verb = checked(line);
         return connection.connected(
                 EnumSet.of(verb), client -> print(verb, client.execute(line, Optional.ofNullable(id), 0)));
+    }
+
+    private int watchOrPrintSchema(TextClient client) throws UsageException {
+        try {
+            if (words.get(0).equals("watch")) {
+                checkArgument(words.size() == 2 || words.size() == 3, "expected watch EVENT [SUBJECT]");
+                checkArgument(count >= 1, "expected a --count of at least 1");
+                watch(client.typed(), words.get(1), words.size() == 3 ? words.get(2) : "");
+            } else {
+                spec.commandLine().getOut().print(client.typed().protoFile());
+            }
+            return ExitCode.OK;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+        } catch (Interpreter.RefusedException e) {
+            return print(Verb.DESCRIBE, new TextReply(TextReply.Kind.REFUSED, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Prints a line for each event, until there were enough or the output is closed. */
+    private void watch(TypedVerbs typed, String name, String subject) {
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        AtomicLong printed = new AtomicLong();
+        AtomicLong last = new AtomicLong();
+        Client.Subscription subscription = typed.watch(name, subject, event -> {
+            long before = last.getAndSet(event.number());
+            if (ended.isDone()) {
+                return;
+            } else if (before > 0 && event.number() > before + 1) {
+                err.println("kingcobra: up to " + (event.number() - before - 1) + " events were missed");
+            }
+            out.print(typed.event(name, event.payload()) + "\n");
+            if (out.checkError() || printed.incrementAndGet() >= count) { // The check also flushes.
+                ended.complete(null);
+            }
+        });
+        try (subscription) {
+            err.println("kingcobra: watching " + name);
+            ended.join();
+        }
     }
 
     /** Finds what it can before the connection is made. */
     private Verb checked(String line) throws UsageException {
         try {
             Verb verb = Verb.of(line);
-            boolean needsKey = verb.arguments(line).isEmpty() || !verb.isQuery();
+            boolean needsKey = (verb.arguments(line).isEmpty() && verb == Verb.BALANCE) || !verb.isQuery();
             checkArgument(
                     !needsKey || connection.signer != null, "expected --as NAME: whose key signs %s?", verb.word());
             return verb;
@@ -133,8 +190,10 @@ final class ClientCommand implements Callable<Integer> {
         @Override
         public Object command() {
             CommandLine line = new CommandLine(new ClientCommand());
-            Stream<String> key =
-                    Stream.of(Strings.padEnd("  key NAME", 35, ' ') + "print a public key; make it if it is new");
+            Stream<String> key = Stream.of(
+                    Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
+                    Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
+                    Strings.padEnd("  key NAME", 35, ' ') + "print a public key; make it if it is new");
             line.getCommandSpec()
                     .usageMessage()
                     .footer(Stream.concat(Arrays.stream(Verb.values()).map(Verb::help), key)

@@ -54,7 +54,7 @@ final class GatewayCommand implements Callable<Integer> {
             names = "--allow",
             split = ",",
             paramLabel = "COMMAND",
-            description = "default: all with --as, otherwise the queries")
+            description = "default: all but call with --as, otherwise the queries")
     private List<String> allow = new ArrayList<>();
 
     @Option(
@@ -137,6 +137,7 @@ final class GatewayCommand implements Callable<Integer> {
         possible.removeAll(EnumSet.of(Verb.PERMIT_IDS, Verb.REVOKE_IDS));
         List<Verb> named = allow.stream().map(Verb::of).toList();
         checkArgument(possible.containsAll(named), "expected --allow to name some of %s", Verb.words(possible));
+        possible.remove(Verb.CALL); // It reaches every typed service, so an operator must name it.
         return named.isEmpty() ? possible : EnumSet.copyOf(named);
     }
 

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.kingcobra.arbiter.Claim;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
@@ -59,12 +60,14 @@ final class Interpreter {
     private final MacClient ledger;
     private final MarketClient market;
     private final FusionVerbs fusion;
+    private final TypedVerbs typed;
     private final AtomicLong requests = new AtomicLong();
 
     Interpreter(Client client, AddressBook names, LongSupplier clockMillis) {
         this.client = client;
         this.names = names;
         this.clockMillis = clockMillis;
+        typed = new TypedVerbs(client, names);
         ledger = new MacClient(client);
         market = new MarketClient(client);
         fusion = new FusionVerbs(new FusionClient(client), names);
@@ -117,7 +120,9 @@ final class Interpreter {
             case READING -> fusion.reading(words);
             case CLOSE -> fusion.close(words);
             case FUSE -> fusion.fuse(words);
-            case CALL -> new Plan(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(words.get(0)), "");
+            case CALL, QUERY -> typed.call(words, verb == Verb.CALL);
+            case DESCRIBE -> Plan.answered(typed.describe(words));
+            case EXECUTE -> new Plan(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(words.get(0)), "");
             case READ -> Plan.answered(result(verb, done(client.read(words.get(0)))));
             case PERMIT_IDS ->
                 administer(IdempotencyService.permit(names.key(words.get(0))), "permitted=" + words.get(0));
@@ -126,19 +131,31 @@ final class Interpreter {
         };
     }
 
+    TypedVerbs typed() {
+        return typed;
+    }
+
+    /** The answer for a reply that is done. */
+    String answer(Verb verb, String planned, Reply reply) {
+        return verb == Verb.CALL ? typed.answer(planned, reply.result()) : planned + result(verb, reply);
+    }
+
     /** What a reply that is done adds to the text of its plan. */
-    static String result(Verb verb, Reply reply) {
+    private static String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);
             case REPORT -> " report=" + MarketCommands.reported(reply).orThrow().number();
-            case CALL, READ -> TextReply.quoted(reply.result());
+            case EXECUTE, READ -> TextReply.quoted(reply.result());
             default -> "";
         };
     }
 
     /** The name of a reply's status, and its explanation if that is text. */
     static String reason(Reply reply) {
-        return reason(reply.statusName(), reply.result().isValidUtf8() ? reply.text() : "");
+        String name = reply.statusName();
+        String text = reply.result().isValidUtf8() ? reply.text() : "";
+        boolean isNamed = reply.status() == HostStatus.REFUSED.code(); // Its text is "NAME" or "NAME: explanation".
+        return reason(name, isNamed ? text.substring(Math.min(text.length(), name.length() + 2)) : text);
     }
 
     private static String reason(String status, String explanation) {
@@ -313,7 +330,7 @@ final class Interpreter {
                         "expected " + what + ", a whole number from " + least + ", got " + SafeText.of(text)));
     }
 
-    private static Reply done(Reply reply) {
+    static Reply done(Reply reply) {
         if (!reply.isDone()) {
             throw new RefusedException(reason(reply));
         }

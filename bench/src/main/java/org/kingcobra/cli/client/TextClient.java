@@ -53,6 +53,10 @@ final class TextClient {
         return ended;
     }
 
+    TypedVerbs typed() {
+        return interpreter.typed();
+    }
+
     /** A line of the protocol that answers another one. */
     record ReplyLine(String text, Kind kind) {
         static ReplyLine error(String expected) {
@@ -147,7 +151,7 @@ final class TextClient {
                                         Kind.UNKNOWN, "the outcome could not be recorded: " + reply.statusName()));
     }
 
-    private static Optional<TextReply> aboutTheId(Verb verb, Reply reply) {
+    private Optional<TextReply> aboutTheId(Verb verb, Reply reply) {
         if (reply.is(IdempotencyStatus.ID_TOO_OLD)) {
             return Optional.of(
                     new TextReply(Kind.FORGOTTEN, "ids of this age are forgotten: check whether it took effect"));
@@ -161,15 +165,17 @@ final class TextClient {
         }
         return IdempotencyKey.Earlier.in(reply)
                 .map(earlier -> earlier.reply()
-                        .map(first -> verb == Verb.CALL && first.isDone() && earlier.isResultDropped()
+                        .map(first -> (verb == Verb.CALL || verb == Verb.EXECUTE)
+                                        && first.isDone()
+                                        && earlier.isResultDropped()
                                 ? new TextReply(Kind.OK, "result-not-kept")
                                 : describe(verb, earlier.note(), first))
                         .orElseGet(() -> TextReply.parse(earlier.note())));
     }
 
-    private static TextReply describe(Verb verb, String planned, Reply reply) {
+    private TextReply describe(Verb verb, String planned, Reply reply) {
         return reply.isDone()
-                ? new TextReply(Kind.OK, planned + Interpreter.result(verb, reply))
+                ? new TextReply(Kind.OK, interpreter.answer(verb, planned, reply))
                 : new TextReply(reply.effective() ? Kind.FAILED : Kind.REFUSED, Interpreter.reason(reply));
     }
 }

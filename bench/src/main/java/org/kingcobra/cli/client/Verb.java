@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.kingcobra.cli.SafeText;
 
-/** The commands of the text language. A last argument TEXT or NAME... takes the rest of the line. */
+/** The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. */
 enum Verb {
     MINT("AMOUNT TO [COIN_VALUE]", "issue coins, of value 1 by default"),
     SEND("AMOUNT TO", "pay with coins that add up to the amount"),
@@ -30,7 +30,10 @@ enum Verb {
     READING("CHANNEL ROUND LO HI", "submit this sensor's interval"),
     CLOSE("CHANNEL ROUND", "close a round without the silent sensors"),
     FUSE("CHANNEL ROUND", "the fused interval of a closed round"),
-    CALL("TEXT", "a command for your own state machine"),
+    CALL("NAME [JSON]", "a command or query of a typed service"),
+    QUERY("NAME [JSON]", "the same, but never a command"),
+    DESCRIBE("[NAME]", "the typed requests and events, or one of them"),
+    EXECUTE("TEXT", "a command for your own state machine"),
     READ("TEXT", "a query for your own state machine"),
     PERMIT_IDS("WHO", "let a key use request ids (authority)"),
     REVOKE_IDS("WHO", "end that, and delete its ids (authority)");
@@ -69,13 +72,17 @@ enum Verb {
     }
 
     boolean isQuery() {
-        return EnumSet.of(BALANCE, TRAIL, OFFERS, SHOW, FUSE, READ).contains(this);
+        return EnumSet.of(BALANCE, TRAIL, OFFERS, SHOW, FUSE, QUERY, DESCRIBE, READ)
+                .contains(this);
     }
 
     /** The words after the verb. Throws {@link IllegalArgumentException} if they are too few or too many. */
     List<String> arguments(String line) {
         int named = WORDS.splitToList(arguments).size();
-        List<String> words = (arguments.endsWith("TEXT") ? WORDS.limit(1 + named) : WORDS).splitToList(line);
+        List<String> words = (arguments.endsWith("TEXT") || arguments.endsWith("[JSON]")
+                        ? WORDS.limit(1 + named)
+                        : WORDS)
+                .splitToList(line);
         int given = words.size() - 1;
         boolean fits = given == named
                 || (arguments.endsWith("]") && given == named - 1)

@@ -3,16 +3,10 @@ package org.kingcobra.cli.flow;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.Throwables;
 import java.io.IOException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,11 +20,11 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.SourceFile;
@@ -75,19 +69,8 @@ final class PaymentSource {
     @Mixin
     private PaymentOptions options;
 
-    @Option(
-            names = "--services",
-            paramLabel = "CLASS",
-            description =
-                    "for a group with more than the ledger: your class with public static List<Mount> mounts(Genesis)")
-    private Optional<String> services = Optional.empty();
-
-    @Option(
-            names = "--class-path",
-            split = "${sys:path.separator}",
-            paramLabel = "PATH",
-            description = "the jars or folders of that class")
-    private List<Path> classPath = new ArrayList<>();
+    @Mixin
+    private ServiceOptions services;
 
     private List<PriceSeries> prices = List.of();
     private Optional<PaymentTable> table = Optional.empty();
@@ -214,51 +197,31 @@ final class PaymentSource {
 
     private void readGroup(StoredGroup group, Consumer<PaymentRow> consumer)
             throws UsageException, IOException, MalformedStateException {
-        List<URL> urls = new ArrayList<>();
-        for (Path entry : classPath) {
-            urls.add(entry.toUri().toURL());
+        Optional<List<Mount>> all = services.isEmpty()
+                ? StandardServices.of(group.group())
+                : Optional.of(
+                        services.mounts(group.group().settings(), group.group().genesis()));
+        Mount ledger = all.flatMap(mounts -> mounts.stream()
+                        .filter(mount -> mount.name().equals(Ledger.NAME))
+                        .findFirst())
+                .orElse(StandardServices.ledgerOf(group.group()).orElse(null));
+        if (ledger == null) {
+            throw new IOException("expected a group with a ledger");
         }
-        try (URLClassLoader loader =
-                new URLClassLoader(urls.toArray(URL[]::new), getClass().getClassLoader())) {
-            Optional<List<Mount>> all = services.isPresent()
-                    ? Optional.of(mounts(loader, services.get(), group.group().genesis()))
-                    : StandardServices.of(group.group());
-            Mount ledger = all.flatMap(mounts -> mounts.stream()
-                            .filter(mount -> mount.name().equals(Ledger.NAME))
-                            .findFirst())
-                    .orElse(StandardServices.ledgerOf(group.group()).orElse(null));
-            if (ledger == null) {
-                throw new IOException("expected a group with a ledger");
-            }
-            ReplicaHost host =
-                    (all.isPresent() ? group.restore(all.get()) : group.restoreCheckpoint(List.of(ledger))).host();
-            if (host.sequence() < group.sequence()) {
-                warn("read up to batch " + host.sequence() + " of " + group.sequence()
-                        + (all.isPresent()
-                                ? ": no quorum has signed the rest"
-                                : ": the rest needs the code of the group's other services; give --services"));
-            }
-            Map<ClientId, String> keys = new HashMap<>();
-            Function<ClientId, String> hex = id -> keys.computeIfAbsent(
-                    id, absent -> HexFormat.of().formatHex(id.key().toByteArray()));
-            if (host.hasServices()) {
-                new HopReader(query -> host.read(ledger.tag(), query))
-                        .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));
-            }
+        ReplicaHost host =
+                (all.isPresent() ? group.restore(all.get()) : group.restoreCheckpoint(List.of(ledger))).host();
+        if (host.sequence() < group.sequence()) {
+            warn("read up to batch " + host.sequence() + " of " + group.sequence()
+                    + (all.isPresent()
+                            ? ": no quorum has signed the rest"
+                            : ": the rest needs the code of the group's other services; give --service"));
         }
-    }
-
-    private static List<Mount> mounts(ClassLoader loader, String name, Genesis genesis) {
-        try {
-            Method method = loader.loadClass(name).getMethod("mounts", Genesis.class);
-            checkArgument(Modifier.isStatic(method.getModifiers()), "expected %s to be static", method);
-            return ((List<?>) method.invoke(null, genesis))
-                    .stream().map(Mount.class::cast).toList();
-        } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
-            throw new IllegalArgumentException(
-                    "expected public static List<Mount> mounts(Genesis) in " + name + " on --class-path, got "
-                            + Throwables.getRootCause(e),
-                    e);
+        Map<ClientId, String> keys = new HashMap<>();
+        Function<ClientId, String> hex = id -> keys.computeIfAbsent(
+                id, absent -> HexFormat.of().formatHex(id.key().toByteArray()));
+        if (host.hasServices()) {
+            new HopReader(query -> host.read(ledger.tag(), query))
+                    .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.group;
 
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +26,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
@@ -77,14 +77,8 @@ final class RecoverCommand implements Callable<Integer> {
     @Mixin
     private NewGroupOptions target;
 
-    @Option(
-            names = "--service",
-            paramLabel = "CLASS",
-            description = "the class that the replicas ran instead of the standard services")
-    private Optional<String> service = Optional.empty();
-
-    @Option(names = "--class-path", paramLabel = "PATH", description = "jars and folders that hold that class")
-    private String classPath = "";
+    @Mixin
+    private ServiceOptions services;
 
     @Override
     public Integer call() throws UsageException {
@@ -124,15 +118,13 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private List<Mount> mounts(Optional<GroupConfig> old) throws UsageException, IOException {
-        if (service.isPresent()) {
-            return StandardServices.withRequestIds(
-                    UserServices.load(service.get(), classPath),
-                    old.map(GroupConfig::services).orElse(ImmutableSortedMap.of()));
-        } else if (old.isPresent()) {
-            return StandardServices.mounts(old.get().services(), old.get().genesis());
+        if (old.isPresent()) {
+            return services.mounts(old.get().services(), old.get().genesis());
         }
         GroupRecord stored = new StoredGroup(from).group();
-        if (!stored.genesis().authorityKeys().isEmpty()) {
+        if (!services.isEmpty()) {
+            return services.mounts(stored.settings(), stored.genesis());
+        } else if (!stored.genesis().authorityKeys().isEmpty()) {
             throw new IOException(
                     "the group has an authority: name its group.yaml with --config, beside which the authority's key lies");
         }

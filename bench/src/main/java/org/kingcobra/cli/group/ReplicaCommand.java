@@ -22,7 +22,7 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
-import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.monitor.MonitorServer;
 import picocli.CommandLine.Command;
@@ -74,14 +74,8 @@ final class ReplicaCommand implements Callable<Integer> {
             description = "holds tls.crt and tls.key, which may change while it runs (default: it makes its own)")
     private Optional<Path> tls = Optional.empty();
 
-    @Option(
-            names = "--service",
-            paramLabel = "CLASS",
-            description = "a StateMachine or a Supplier of a list of Mounts, to run instead of the standard services")
-    private Optional<String> service = Optional.empty();
-
-    @Option(names = "--class-path", paramLabel = "PATH", description = "jars and folders that hold that class")
-    private String classPath = "";
+    @Mixin
+    private ServiceOptions services;
 
     @Option(names = "--durability", paramLabel = "MODE", description = "durable (default) or async")
     private Durability durability = Durability.DURABLE;
@@ -110,9 +104,7 @@ final class ReplicaCommand implements Callable<Integer> {
     public Integer call() throws UsageException, InterruptedException {
         GroupConfig config = group.load();
         ReplicaOptions options = GroupFileOptions.checked(() -> options(config));
-        List<Mount> mounts = service.isPresent()
-                ? StandardServices.withRequestIds(UserServices.load(service.get(), classPath), config.services())
-                : StandardServices.mounts(config.services(), config.genesis());
+        List<Mount> mounts = services.mounts(config.services(), config.genesis());
         Optional<Address> watched = GroupFileOptions.checked(() -> monitor.map(Address::parse));
         try (MonitorServer http = watched.isPresent()
                         ? new MonitorServer(new InetSocketAddress(

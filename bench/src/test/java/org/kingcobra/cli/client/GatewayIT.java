@@ -77,7 +77,7 @@ class GatewayIT {
             "REQUEST:5 channel hall C 0 mint",
             "REQUEST:6 reading hall 1 2 3",
             "REQUEST:7 fuse hall 1",
-            "REQUEST:8 call x",
+            "REQUEST:8 execute x",
             "REQUEST:9 balance");
 
     @BeforeAll
@@ -301,8 +301,9 @@ class GatewayIT {
     @Test
     void foreignCutAndLongLinesExecuteNothing() throws Exception {
         try (TextGroup group = new TextGroup();
-                LineServer server = server(group.over(group.client("mint"), EnumSet.of(Verb.CALL)), 16, WAIT_MILLIS)) {
-            String call = "REQUEST:1 call x";
+                LineServer server =
+                        server(group.over(group.client("mint"), EnumSet.of(Verb.EXECUTE)), 16, WAIT_MILLIS)) {
+            String call = "REQUEST:1 execute x";
             for (String bad : List.of(
                     "POST / HTTP/1.1\r\n\r\n" + call + "\n",
                     call,
@@ -311,8 +312,8 @@ class GatewayIT {
                 assertLinesMatch(List.of("ERROR expected .*"), talk(server, bad));
             }
             assertEquals(
-                    List.of("REPLY:2 INVALID this gateway allows only call", "REPLY:3 OK \"1 y\""),
-                    talk(server, "REQUEST:2 mint 1 bob\nREQUEST:3 call y\n"));
+                    List.of("REPLY:2 INVALID this gateway allows only execute", "REPLY:3 OK \"1 y\""),
+                    talk(server, "REQUEST:2 mint 1 bob\nREQUEST:3 execute y\n"));
         }
     }
 

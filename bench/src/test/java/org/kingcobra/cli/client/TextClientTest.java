@@ -96,11 +96,11 @@ class TextClientTest {
     bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
     bob define 1 x => OK defined=x
     bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
-    carol#a call x => INVALID this key may not use request ids.*
+    carol#a execute x => INVALID this key may not use request ids.*
     authority revoke-ids bob => OK revoked=bob
-    bob#d call x => INVALID this key may not use request ids.*
+    bob#d execute x => INVALID this key may not use request ids.*
     authority permit-ids bob => OK permitted=bob
-    bob#d call x => OK "1 x"
+    bob#d execute x => OK "1 x"
     bob read x => REFUSED NOT_READABLE
     """);
     }

@@ -73,12 +73,12 @@ public class StoredGroupIT {
                         "--json",
                         "--input",
                         folder.toString(),
-                        "--services",
+                        "--service",
                         getClass().getName()),
                 "volume:" + (1_000 + fines) + ",",
                 "inputWarnings:0,");
         CommandRun partial = CommandRun.of("flow", "--json", "--input", folder.toString());
-        assertTrue(partial.status() == 1 && partial.err().contains("give --services"), partial::toString);
+        assertTrue(partial.status() == 1 && partial.err().contains("give --service"), partial::toString);
         return partial;
     }
 

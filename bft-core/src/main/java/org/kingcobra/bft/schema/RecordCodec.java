@@ -121,19 +121,28 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /** This type's shape and all shapes within it, each once. */
     public List<Shape> parts() {
+        return parts(shape, NEWEST);
+    }
+
+    /** A shape and all shapes that a version has within it. */
+    static List<Shape> parts(Shape shape, int version) {
         List<Shape> parts = new ArrayList<>(List.of(shape));
         Set<Shape> seen = new LinkedHashSet<>(parts);
         for (int i = 0; i < parts.size(); i++) {
-            within(parts.get(i)).filter(seen::add).forEach(parts::add);
+            within(parts.get(i), version).filter(seen::add).forEach(parts::add);
         }
         return parts;
     }
 
-    private static Stream<Shape> within(Shape outer) {
+    private static Stream<Shape> within(Shape outer, int version) {
         if (outer instanceof Struct struct) {
-            return struct.fields().stream().map(Field::shape);
+            return struct.fields().stream()
+                    .filter(field -> field.since() <= version)
+                    .map(Field::shape);
         } else if (outer instanceof Union union) {
-            return union.cases().stream().map(Case::shape);
+            return union.cases().stream()
+                    .filter(each -> each.since() <= version)
+                    .map(Case::shape);
         } else if (outer instanceof ListOf list) {
             return Stream.of(list.element());
         }

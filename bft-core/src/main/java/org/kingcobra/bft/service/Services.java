@@ -9,6 +9,8 @@ import java.util.function.Function;
 import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
@@ -62,6 +64,21 @@ public final class Services {
         return mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof TypedService typed
                 ? typed.declarations()
                 : List.of();
+    }
+
+    /**
+     * The commands, queries and declared events of the typed services among these mounts. {@code ProtoFile} prints them.
+     *
+     * @param version leaves out all that later versions add; {@link RecordCodec#NEWEST} leaves out nothing
+     */
+    public static ApiSchema schema(List<Mount> mounts, int version) {
+        ApiSchema.Builder schema = new ApiSchema.Builder();
+        for (Mount mount : mounts) {
+            if (mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof TypedService typed) {
+                typed.describe(schema, mount.name(), version);
+            }
+        }
+        return schema.build();
     }
 
     private static TypedService dryRun(Function<Definition, ?> factory) {

@@ -32,6 +32,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration.Kind;
 import org.kingcobra.bft.state.Codec;
@@ -184,6 +185,25 @@ final class TypedService implements Dispatcher {
     @Override
     public boolean handles(String name) {
         return inForce(requests, name) != null;
+    }
+
+    @Override
+    public void describe(ApiSchema.Builder schema) {
+        describe(schema, state.space().name(), state.version());
+    }
+
+    void describe(ApiSchema.Builder schema, String service, int version) {
+        for (NavigableMap<Integer, Handler> versions : requests.values()) {
+            Map.Entry<Integer, Handler> newest = versions.floorEntry(version);
+            if (newest != null) {
+                Declaration request = newest.getValue().declaration();
+                ApiSchema.Kind kind = request.kind() == Kind.QUERY ? ApiSchema.Kind.QUERY : ApiSchema.Kind.COMMAND;
+                schema.add(service, kind, version, request.type(), request.result());
+            }
+        }
+        declarations.stream()
+                .filter(event -> event.kind() == Kind.EVENT && event.since() <= version)
+                .forEach(event -> schema.add(service, ApiSchema.Kind.EVENT, version, event.type(), Optional.empty()));
     }
 
     @Override

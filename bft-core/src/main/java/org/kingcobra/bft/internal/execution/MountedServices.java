@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context.StakeRegistry;
+import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
@@ -25,7 +26,11 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceVersions.InForce;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
@@ -47,6 +52,8 @@ final class MountedServices {
         }
     }
 
+    private record Description(Digest digest, ByteString bytes) {}
+
     private static final int SHOWN_NAME_CHARACTERS_MAX = 100;
 
     private final ImmutableSortedMap<Integer, Mounted> all;
@@ -54,6 +61,8 @@ final class MountedServices {
     private List<Mounted> mounted = List.of();
     private List<StateSpace> spaces = List.of();
     private Table inForce = Table.NONE;
+    /** The encoded schema of the services in force, once a client has asked for it. */
+    private @Nullable Description description;
 
     MountedServices(List<Mount> mounts, Journal journal) {
         List<Mount> ordered = new ArrayList<>(mounts);
@@ -118,6 +127,42 @@ final class MountedServices {
                 "no service in force handles " + (name.length() > SHOWN_NAME_CHARACTERS_MAX ? "this name" : name)));
     }
 
+    /** Answers a {@link Describe}. It is empty for any other payload. */
+    Optional<Reply> describe(ByteString payload) {
+        RecordCodec<Describe> codec = RecordCodec.of(Describe.class);
+        Optional<NamedRequest> request =
+                NamedRequest.decode(payload).filter(named -> named.name().equals(codec.name()));
+        if (request.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            long first = Describe.PAGE_BYTES
+                    * Integer.toUnsignedLong(codec.decodeRequest(request.get().body(), RecordCodec.NEWEST)
+                            .page());
+            Description whole = description();
+            ByteString rest = whole.bytes.substring((int) Math.min(first, whole.bytes.size()));
+            return Optional.of(Reply.done(RecordCodec.of(Describe.Page.class)
+                    .encode(new Describe.Page(
+                            whole.digest, rest.substring(0, Math.min(rest.size(), Describe.PAGE_BYTES))))));
+        } catch (MalformedStateException e) {
+            return Optional.of(Reply.malformed("expected the number of a page"));
+        }
+    }
+
+    private Description description() {
+        if (description == null) {
+            ApiSchema.Builder schema = new ApiSchema.Builder();
+            for (Mounted each : mounted) {
+                if (each.service instanceof Dispatcher dispatcher) {
+                    dispatcher.describe(schema);
+                }
+            }
+            ByteString bytes = RecordCodec.of(ApiSchema.class).encode(schema.build());
+            description = new Description(Digest.of(bytes), bytes);
+        }
+        return description;
+    }
+
     /** The object that a service's author wrote. */
     static Object implementationOf(Service service) {
         return service instanceof Dispatcher dispatcher ? dispatcher.implementation() : service;
@@ -165,6 +210,7 @@ final class MountedServices {
         mounted = List.copyOf(running);
         spaces = mounted.stream().map(Mounted::space).toList();
         inForce = table;
+        description = null;
     }
 
     private static String lack(@Nullable Mounted own, ServiceRange wanted) {

@@ -54,6 +54,9 @@ import org.kingcobra.bft.state.WorkMeter;
  * batches give equal states, replies and digests, byte for byte. One thread at a time.
  */
 public final class ReplicaHost {
+    /** The work of copying and hashing one page of the schema. */
+    private static final int DESCRIBE_STEPS = 1 << 11;
+
     private final Parts parts;
     private final boolean isPreset;
 
@@ -258,6 +261,12 @@ public final class ReplicaHost {
     public Reply read(int tag, ByteString query) {
         parts.journal.work().start(WorkShares.CLIENT_STEPS_MAX);
         Reply reply = archive().guard(() -> query(tag, query));
+        if (reply.is(
+                HostStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
+            Optional<Reply> page = parts.services.describe(query);
+            page.ifPresent(found -> parts.journal.work().start(WorkShares.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
+            reply = page.orElse(reply);
+        }
         parts.journal.commit();
         return reply;
     }

@@ -1,0 +1,200 @@
+package org.kingcobra.cli;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that name a user's services, and the loading of their classes. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+public final class ServiceOptions {
+    /** The examples that ship, such as {@code shop.Inventory}, need no more than their short names. */
+    private static final String EXAMPLES = "org.kingcobra.";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--service",
+            paramLabel = "CLASS",
+            description =
+                    "a typed service, whose constructor takes a Definition; it runs beside the standard services. "
+                            + "A StateMachine or a Supplier<List<Mount>> runs instead of them. May be repeated")
+    private List<String> classes = new ArrayList<>();
+
+    @Option(
+            names = "--class-path",
+            paramLabel = "PATH",
+            split = "${sys:path.separator}",
+            description =
+                    "the jars and folders of those classes and their libraries, as for java -cp; FOLDER/* names all jars in a folder")
+    private List<String> classPath = new ArrayList<>();
+
+    private final List<Mount> typed = new ArrayList<>();
+    private final List<Mount> others = new ArrayList<>();
+
+    /** Whether no class is named. */
+    public boolean isEmpty() {
+        return classes.isEmpty();
+    }
+
+    /** All services of a group with these settings. A group without settings has no standard services. */
+    public List<Mount> mounts(Map<String, String> settings, Genesis genesis) throws UsageException {
+        load(Optional.of(genesis));
+        List<Mount> all = new ArrayList<>(typed);
+        if (!others.isEmpty()) {
+            all.addAll(0, StandardServices.withRequestIds(others, settings));
+        } else if (typed.isEmpty() || !settings.isEmpty()) {
+            all.addAll(0, StandardServices.mounts(settings, genesis));
+        }
+        return all;
+    }
+
+    /** The named services alone. */
+    public List<Mount> named() throws UsageException {
+        load(Optional.empty());
+        return Stream.concat(others.stream(), typed.stream()).toList();
+    }
+
+    private void load(Optional<Genesis> genesis) throws UsageException {
+        typed.clear();
+        others.clear();
+        if (isEmpty()) {
+            return;
+        }
+        ClassLoader loader = loader();
+        Thread.currentThread().setContextClassLoader(loader); // A replica's threads inherit it, for ServiceLoader.
+        for (String name : classes) {
+            try {
+                add(find(name, loader), genesis);
+            } catch (ClassNotFoundException | NoClassDefFoundError e) {
+                throw new UsageException(SafeText.line(
+                        "cannot load " + name + ": name its jars or folders with --class-path (" + e + ")"));
+            } catch (LinkageError e) {
+                throw new UsageException(SafeText.line("cannot load " + name + ": " + Throwables.getRootCause(e)));
+            } catch (IllegalArgumentException e) {
+                throw new UsageException(SafeText.line("cannot run " + name + ": " + e.getMessage()));
+            }
+        }
+    }
+
+    private Class<?> find(String name, ClassLoader loader) throws ClassNotFoundException {
+        try {
+            return Class.forName(name, true, loader);
+        } catch (ClassNotFoundException e) {
+            if (!classPath.isEmpty() || loader.getResource((EXAMPLES + name).replace('.', '/') + ".class") == null) {
+                throw e;
+            }
+            spec.commandLine()
+                    .getErr()
+                    .println("kingcobra: there is no --class-path, so " + name + " is the example " + EXAMPLES + name);
+            return Class.forName(EXAMPLES + name, true, loader);
+        }
+    }
+
+    private void add(Class<?> type, Optional<Genesis> genesis) {
+        Optional<Constructor<?>> definer = Arrays.stream(type.getDeclaredConstructors())
+                .filter(each ->
+                        List.of(each.getParameterTypes()).equals(List.of(Definition.class)) && each.trySetAccessible())
+                .findFirst();
+        Optional<Method> factory = Arrays.stream(type.getMethods())
+                .filter(each -> each.getName().equals("mounts")
+                        && Modifier.isStatic(each.getModifiers())
+                        && List.of(each.getParameterTypes()).equals(List.of(Genesis.class)))
+                .findFirst();
+        if (definer.isPresent()) {
+            typed.add(Services.mount(service -> call(() -> definer.get().newInstance(service))));
+        } else if (StateMachine.class.isAssignableFrom(type)) {
+            var unused = instance(type);
+            others.add(Mount.of(() -> (StateMachine) instance(type)));
+        } else if (Supplier.class.isAssignableFrom(type)) {
+            addAll(((Supplier<?>) instance(type)).get());
+        } else {
+            checkArgument(
+                    factory.isPresent() && genesis.isPresent(),
+                    "expected a class whose constructor takes a Definition, a StateMachine, or a Supplier<List<Mount>>");
+            addAll(call(() -> factory.get().invoke(null, genesis.get())));
+        }
+    }
+
+    private void addAll(Object mounts) {
+        checkArgument(
+                mounts instanceof List<?> list
+                        && !list.isEmpty()
+                        && list.stream().allMatch(Mount.class::isInstance),
+                "expected it to return a list of at least one Mount");
+        ((List<?>) mounts).forEach(mount -> others.add((Mount) mount));
+    }
+
+    /** It stays open as long as the process runs. */
+    private ClassLoader loader() throws UsageException {
+        List<URL> urls = new ArrayList<>();
+        for (String entry : classPath) {
+            try {
+                for (Path path : expand(entry)) {
+                    urls.add(path.toRealPath().toUri().toURL());
+                }
+            } catch (IOException e) {
+                throw new UsageException(
+                        SafeText.line("expected jars and folders as --class-path, but " + entry + " cannot be read"));
+            }
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), ServiceOptions.class.getClassLoader());
+    }
+
+    private static List<Path> expand(String entry) throws IOException {
+        if (!entry.endsWith("*")) {
+            return List.of(Path.of(entry));
+        }
+        try (Stream<Path> files = Files.list(Path.of(entry.substring(0, entry.length() - 1)))) {
+            return files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static Object instance(Class<?> type) {
+        return call(() -> type.getConstructor().newInstance());
+    }
+
+    private interface Reflective {
+        Object call() throws ReflectiveOperationException;
+    }
+
+    private static Object call(Reflective reflective) {
+        try {
+            return reflective.call();
+        } catch (InvocationTargetException e) {
+            Throwable cause = requireNonNull(e.getCause());
+            throw cause instanceof IllegalArgumentException explained
+                    ? explained
+                    : new IllegalArgumentException("it has thrown " + cause, cause);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("expected a public class with a public constructor: " + e, e);
+        }
+    }
+}

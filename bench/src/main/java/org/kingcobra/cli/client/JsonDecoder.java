@@ -1,0 +1,139 @@
+package org.kingcobra.cli.client;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.UUID;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.ApiSchema.DataType;
+import org.kingcobra.bft.schema.ApiSchema.Form;
+import org.kingcobra.bft.schema.ApiSchema.Label;
+import org.kingcobra.bft.schema.ApiSchema.Member;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/** Prints an encoded value of a type of an {@link ApiSchema} as one line of JSON, in ASCII. {@link JsonEncoder} reads it. */
+final class JsonDecoder {
+    private final ApiSchema schema;
+
+    JsonDecoder(ApiSchema schema) {
+        this.schema = schema;
+    }
+
+    /** Throws {@link IllegalArgumentException} if the bytes do not fit, as when they have a field of a later version. */
+    String decode(int type, ByteString bytes) {
+        try {
+            return message(schema.type(type), bytes);
+        } catch (IOException | MalformedStateException e) {
+            throw new IllegalArgumentException(
+                    "expected a " + schema.type(type).name() + " from the group: " + e.getMessage(), e);
+        }
+    }
+
+    static int wireType(Form form) {
+        return switch (form.scalar()) {
+            case "float", "fixed32", "sfixed32" -> WireFormat.WIRETYPE_FIXED32;
+            case "double", "fixed64", "sfixed64" -> WireFormat.WIRETYPE_FIXED64;
+            case "string", "bytes" -> WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            default -> form.isMessage() ? WireFormat.WIRETYPE_LENGTH_DELIMITED : WireFormat.WIRETYPE_VARINT;
+        };
+    }
+
+    private String message(DataType type, ByteString bytes) throws IOException, MalformedStateException {
+        if (type.form() == Form.DURATION) {
+            return quoted(RecordCodec.of(Duration.class).decode(bytes).toString());
+        } else if (type.form() == Form.INSTANT) {
+            return quoted(RecordCodec.of(Instant.class).decode(bytes).toString());
+        }
+        ListMultimap<Integer, String> values = fields(type, bytes.newCodedInput());
+        StringJoiner object = new StringJoiner(",", "{", "}");
+        for (Member member : type.members()) {
+            List<String> found = values.get(member.number());
+            String value = switch (member.label()) {
+                case LIST, UNPACKED_LIST -> "[" + String.join(",", found) + "]";
+                case OPTIONAL -> found.isEmpty() ? "null" : found.get(found.size() - 1);
+                case ONE ->
+                    found.isEmpty()
+                            ? value(schema.type(member.type()), CodedInputStream.newInstance(new byte[Long.BYTES]))
+                            : found.get(found.size() - 1);
+            };
+            if (type.form() == Form.BOX) {
+                return value;
+            } else if (type.form() == Form.RECORD || member.label() != Label.OPTIONAL || !found.isEmpty()) {
+                object.add(quoted(member.name()) + ":" + value);
+            }
+        }
+        return object.toString();
+    }
+
+    private ListMultimap<Integer, String> fields(DataType type, CodedInputStream input)
+            throws IOException, MalformedStateException {
+        ListMultimap<Integer, String> values = ArrayListMultimap.create();
+        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+            Member member = member(type, WireFormat.getTagFieldNumber(tag));
+            DataType inner = schema.type(member.type());
+            if (WireFormat.getTagWireType(tag) == wireType(inner.form())) {
+                values.put(member.number(), value(inner, input));
+            } else {
+                CodedInputStream packed = input.readBytes().newCodedInput();
+                while (!packed.isAtEnd()) {
+                    values.put(member.number(), value(inner, packed));
+                }
+            }
+        }
+        return values;
+    }
+
+    private static Member member(DataType type, int number) throws IOException {
+        return type.members().stream()
+                .filter(member -> member.number() == number)
+                .findFirst()
+                .orElseThrow(() -> new IOException(type.name() + " has no member with the number " + number));
+    }
+
+    private String value(DataType type, CodedInputStream input) throws IOException, MalformedStateException {
+        return switch (type.form()) {
+            case RECORD, BOX, UNION, GENERATED, DURATION, INSTANT -> message(type, input.readBytes());
+            case ENUM -> quoted(member(type, input.readEnum()).name());
+            case BOOL -> Boolean.toString(input.readBool());
+            case BYTE, SHORT, INT32, INT64 -> Long.toString(input.readInt64());
+            case UINT32, UINT64 -> Long.toUnsignedString(input.readUInt64());
+            case SINT32, SINT64 -> Long.toString(input.readSInt64());
+            case FIXED32 -> Integer.toUnsignedString(input.readFixed32());
+            case FIXED64 -> Long.toUnsignedString(input.readFixed64());
+            case SFIXED32 -> Integer.toString(input.readSFixed32());
+            case SFIXED64 -> Long.toString(input.readSFixed64());
+            case FLOAT -> real(Float.toString(input.readFloat()));
+            case DOUBLE -> real(Double.toString(input.readDouble()));
+            case CHARACTER -> "\"" + escaped((char) input.readInt32()) + "\"";
+            case STRING, UUID, LOCAL_DATE -> TextReply.quoted(input.readBytes());
+            case BIG_DECIMAL, BIG_INTEGER -> new BigDecimal(input.readString()).toString();
+            case BYTES, CLIENT_ID, DIGEST -> quoted(HexFormat.of().formatHex(input.readByteArray()));
+        };
+    }
+
+    /** A character may be half of a surrogate pair, which UTF-8 cannot hold. */
+    private static String escaped(char character) {
+        return character >= ' ' && character <= '~' && character != '"' && character != '\\'
+                ? String.valueOf(character)
+                : "\\u" + HexFormat.of().toHexDigits(character);
+    }
+
+    /** JSON has no numbers for NaN and the infinities. */
+    private static String real(String text) {
+        return text.endsWith("NaN") || text.endsWith("Infinity") ? quoted(text) : text;
+    }
+
+    private static String quoted(String text) {
+        return TextReply.quoted(ByteString.copyFromUtf8(text));
+    }
+}

@@ -1,0 +1,300 @@
+package org.kingcobra.cli.client;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.google.common.base.Utf8;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.ApiSchema.DataType;
+import org.kingcobra.bft.schema.ApiSchema.Form;
+import org.kingcobra.bft.schema.ApiSchema.Label;
+import org.kingcobra.bft.schema.ApiSchema.Member;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.cli.SafeText;
+
+/** Turns JSON into the canonical encoding of a type of an {@link ApiSchema}. docs/cli.md describes the JSON. */
+final class JsonEncoder {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+    private static final Pattern SHORT_DURATION = Pattern.compile("(-?\\d{1,19}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
+    private static final ImmutableMap<String, Long> UNIT_MILLIS =
+            ImmutableMap.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
+    private static final int NANO_DIGITS = 9;
+
+    /** A JSON value. Only an object has fields, and only an array has elements. */
+    private record Node(JsonToken token, String text, Map<String, Node> fields, List<Node> elements) {
+        @Override
+        public String toString() {
+            return token == JsonToken.START_OBJECT
+                    ? "an object"
+                    : token == JsonToken.START_ARRAY
+                            ? "an array"
+                            : token == JsonToken.VALUE_STRING ? SafeText.of(text) : text;
+        }
+    }
+
+    private interface Writing {
+        void to(CodedOutputStream output) throws IOException;
+    }
+
+    private final ApiSchema schema;
+    private final AddressBook names;
+
+    JsonEncoder(ApiSchema schema, AddressBook names) {
+        this.schema = schema;
+        this.names = names;
+    }
+
+    /**
+     * Encodes a message.
+     *
+     * @param path names the value in errors
+     * @throws IllegalArgumentException if the JSON does not fit; the message names the field and says what would
+     */
+    ByteString encode(int type, String path, String json) {
+        try (JsonParser parser = JSON.createParser(json)) {
+            checkArgument(parser.nextToken() != null, "expected JSON after %s", path);
+            Node node = parse(parser);
+            checkArgument(parser.nextToken() == null, "expected one JSON value after %s", path);
+            return message(schema.type(type), path, node);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(
+                    "expected JSON after " + path + ", in single quotes in a shell: " + e.getOriginalMessage(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Node parse(JsonParser parser) throws IOException {
+        Node node = new Node(parser.currentToken(), parser.getText(), new LinkedHashMap<>(), new ArrayList<>());
+        while (node.token.isStructStart() && !parser.nextToken().isStructEnd()) {
+            if (node.token == JsonToken.START_ARRAY) {
+                node.elements.add(parse(parser));
+            } else {
+                String name = parser.currentName();
+                parser.nextToken();
+                node.fields.put(name, parse(parser));
+            }
+        }
+        return node;
+    }
+
+    private ByteString message(DataType type, String path, Node node) throws IOException {
+        if (type.form() == Form.BOX) {
+            return field(type.members().get(0), path, node);
+        } else if (type.form() == Form.DURATION || type.form() == Form.INSTANT) {
+            return scalar(type, path, node);
+        }
+        List<String> known = Lists.transform(type.members(), Member::name);
+        if (type.form() == Form.UNION) {
+            checkArgument(
+                    node.fields.size() == 1,
+                    "expected {\"CASE\": ...} as %s, with one of the cases %s, got %s",
+                    path,
+                    known,
+                    node);
+        }
+        checkArgument(
+                node.token == JsonToken.START_OBJECT,
+                "expected an object with the fields %s as %s, got %s",
+                known,
+                path,
+                node);
+        for (String name : node.fields.keySet()) {
+            checkArgument(
+                    known.contains(name),
+                    "%s has no %s %s: expected %s",
+                    path,
+                    type.form() == Form.UNION ? "case" : "field",
+                    SafeText.of(name),
+                    known);
+        }
+        ByteString bytes = ByteString.EMPTY;
+        for (Member member : type.members()) {
+            Node value = node.fields.get(member.name());
+            if (value != null) {
+                checkArgument(
+                        type.form() != Form.UNION || value.token != JsonToken.VALUE_NULL,
+                        "expected a value as %s.%s, got null",
+                        path,
+                        member.name());
+                bytes = bytes.concat(field(member, path + "." + member.name(), value));
+            } else {
+                checkArgument(
+                        member.label() != Label.ONE || member.since() > 1 || type.form() == Form.GENERATED,
+                        "%s lacks the field %s: expected %s",
+                        path,
+                        member.name(),
+                        known);
+            }
+        }
+        return bytes;
+    }
+
+    private ByteString field(Member member, String path, Node node) throws IOException {
+        DataType type = schema.type(member.type());
+        int wireType = JsonDecoder.wireType(type.form());
+        ByteString tag = written(out -> out.writeTag(member.number(), wireType));
+        if (member.label() == Label.OPTIONAL) {
+            return node.token == JsonToken.VALUE_NULL ? ByteString.EMPTY : tag.concat(value(type, path, node));
+        } else if (member.label() == Label.ONE) {
+            ByteString value = value(type, path, node);
+            boolean isZero = !type.form().isMessage() && value.equals(ByteString.copyFrom(new byte[value.size()]));
+            return isZero ? ByteString.EMPTY : tag.concat(value);
+        }
+        checkArgument(node.token == JsonToken.START_ARRAY, "expected an array as %s, got %s", path, node);
+        boolean isPacked = member.label() == Label.LIST && wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED;
+        List<ByteString> parts = new ArrayList<>();
+        for (Node element : node.elements) {
+            ByteString value = value(type, path + "[" + parts.size() + "]", element);
+            parts.add(isPacked ? value : tag.concat(value));
+        }
+        ByteString all = ByteString.copyFrom(parts);
+        return isPacked && !all.isEmpty() ? written(out -> out.writeBytes(member.number(), all)) : all;
+    }
+
+    /** A value as it follows its tag. */
+    private ByteString value(DataType type, String path, Node node) throws IOException {
+        if (!type.form().isMessage()) {
+            return scalar(type, path, node);
+        }
+        ByteString body = message(type, path, node);
+        return written(out -> out.writeBytesNoTag(body));
+    }
+
+    private ByteString scalar(DataType type, String path, Node node) throws IOException {
+        try {
+            boolean isText = type.form() == Form.STRING || type.form() == Form.CHARACTER;
+            checkArgument(
+                    isText
+                            ? node.token == JsonToken.VALUE_STRING
+                            : node.token.isScalarValue() && node.token != JsonToken.VALUE_NULL);
+            return written(out -> write(type, node.text, out));
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
+            throw new IllegalArgumentException("expected " + expectation(type) + " as " + path + ", got " + node, e);
+        }
+    }
+
+    private void write(DataType type, String text, CodedOutputStream out) throws IOException {
+        switch (type.form()) {
+            case BOOL -> {
+                checkArgument(text.equals("true") || text.equals("false"));
+                out.writeBoolNoTag(text.equals("true"));
+            }
+            case BYTE -> out.writeInt32NoTag(Byte.parseByte(text));
+            case SHORT -> out.writeInt32NoTag(Short.parseShort(text));
+            case CHARACTER -> {
+                checkArgument(text.length() == 1);
+                out.writeInt32NoTag(text.charAt(0));
+            }
+            case INT32 -> out.writeInt32NoTag(Integer.parseInt(text));
+            case INT64 -> out.writeInt64NoTag(Long.parseLong(text));
+            case UINT32 -> out.writeUInt32NoTag(Integer.parseUnsignedInt(text));
+            case UINT64 -> out.writeUInt64NoTag(Long.parseUnsignedLong(text));
+            case SINT32 -> out.writeSInt32NoTag(Integer.parseInt(text));
+            case SINT64 -> out.writeSInt64NoTag(Long.parseLong(text));
+            case FIXED32 -> out.writeFixed32NoTag(Integer.parseUnsignedInt(text));
+            case FIXED64 -> out.writeFixed64NoTag(Long.parseUnsignedLong(text));
+            case SFIXED32 -> out.writeSFixed32NoTag(Integer.parseInt(text));
+            case SFIXED64 -> out.writeSFixed64NoTag(Long.parseLong(text));
+            case FLOAT -> out.writeFloatNoTag((float) inRange(Float.parseFloat(text), text));
+            case DOUBLE -> out.writeDoubleNoTag(inRange(Double.parseDouble(text), text));
+            case STRING -> {
+                var unused = Utf8.encodedLength(text); // It throws for half of a surrogate pair.
+                out.writeStringNoTag(text);
+            }
+            case BYTES -> out.writeByteArrayNoTag(HexFormat.of().parseHex(text));
+            case CLIENT_ID -> out.writeBytesNoTag(names.key(text).key());
+            case DIGEST -> out.writeBytesNoTag(new Digest(ByteString.fromHex(text)).bytes());
+            case UUID -> out.writeStringNoTag(UUID.fromString(text).toString());
+            case LOCAL_DATE -> out.writeStringNoTag(LocalDate.parse(text).toString());
+            case BIG_DECIMAL -> out.writeStringNoTag(new BigDecimal(text).toString());
+            case BIG_INTEGER -> out.writeStringNoTag(new BigInteger(text).toString());
+            case DURATION -> out.writeRawBytes(RecordCodec.of(Duration.class).encode(duration(text)));
+            case INSTANT -> out.writeRawBytes(RecordCodec.of(Instant.class).encode(Instant.parse(text)));
+            case ENUM ->
+                out.writeEnumNoTag(type.members().stream()
+                        .filter(constant -> constant.name().equals(text))
+                        .findFirst()
+                        .orElseThrow(IllegalArgumentException::new)
+                        .number());
+            case RECORD, BOX, UNION, GENERATED ->
+                throw new IllegalStateException("expected no message, got " + type.name());
+        }
+    }
+
+    private static double inRange(double value, String text) {
+        checkArgument(!Double.isInfinite(value) || text.endsWith("Infinity"));
+        return value;
+    }
+
+    private static Duration duration(String text) {
+        Matcher parts = SHORT_DURATION.matcher(text);
+        if (!parts.matches()) {
+            return Duration.parse(text);
+        }
+        BigDecimal[] seconds = new BigDecimal(parts.group(1))
+                .multiply(BigDecimal.valueOf(requireNonNull(UNIT_MILLIS.get(parts.group(2))), 3))
+                .divideAndRemainder(BigDecimal.ONE);
+        return Duration.ofSeconds(
+                seconds[0].longValueExact(),
+                seconds[1].movePointRight(NANO_DIGITS).longValueExact());
+    }
+
+    private String expectation(DataType type) {
+        return switch (type.form()) {
+            case BOOL -> "true or false";
+            case STRING -> "a text in quotes";
+            case CHARACTER -> "one character in quotes";
+            case FLOAT, DOUBLE, BIG_DECIMAL -> "a number (" + type.name() + ")";
+            case BYTES -> "pairs of hexadecimal digits";
+            case CLIENT_ID ->
+                "a key of 64 hexadecimal digits or one of "
+                        + Iterables.limit(names.keys().keySet(), 16);
+            case DIGEST -> "64 hexadecimal digits";
+            case UUID -> "a UUID";
+            case LOCAL_DATE -> "a date such as \"2030-12-31\"";
+            case DURATION -> "a duration such as \"90s\", \"500ms\" or \"PT1M30S\"";
+            case INSTANT -> "a time such as \"2030-12-31T12:00:00Z\"";
+            case ENUM -> "one of " + Lists.transform(type.members(), Member::name);
+            default -> "a whole number (" + type.name() + ")";
+        };
+    }
+
+    private static ByteString written(Writing writing) throws IOException {
+        ByteString.Output bytes = ByteString.newOutput();
+        CodedOutputStream output = CodedOutputStream.newInstance(bytes, Long.SIZE);
+        writing.to(output);
+        output.flush();
+        return bytes.toByteString();
+    }
+}

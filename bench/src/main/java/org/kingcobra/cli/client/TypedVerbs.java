@@ -1,0 +1,213 @@
+package org.kingcobra.cli.client;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.ApiSchema.DataType;
+import org.kingcobra.bft.schema.ApiSchema.Entry;
+import org.kingcobra.bft.schema.ApiSchema.Kind;
+import org.kingcobra.bft.schema.ApiSchema.Label;
+import org.kingcobra.bft.schema.ApiSchema.Member;
+import org.kingcobra.bft.schema.ProtoFile;
+import org.kingcobra.cli.SafeText;
+
+/** The verbs that reach typed services. They need no class of a service, because the group describes itself. */
+final class TypedVerbs {
+    private final Client client;
+    private final AddressBook names;
+    private volatile @Nullable ApiSchema known;
+
+    TypedVerbs(Client client, AddressBook names) {
+        this.client = client;
+        this.names = names;
+    }
+
+    /** Answers a query. The plan of a command has the command's name as its text. */
+    Interpreter.Plan call(List<String> words, boolean allowsCommands) {
+        String name = words.get(0);
+        ApiSchema schema = ask();
+        Entry entry = find(schema, name, /* isEvent= */ false);
+        checkArgument(
+                allowsCommands || entry.kind() == Kind.QUERY,
+                "%s is a command: expected call, and a key that signs it (--as NAME)",
+                name);
+        ByteString body =
+                new JsonEncoder(schema, names).encode(entry.type(), name, words.size() > 1 ? words.get(1) : "{}");
+        ByteString payload = new NamedRequest(name, body).encode();
+        return entry.kind() == Kind.QUERY
+                ? Interpreter.Plan.answered(answer(
+                        name,
+                        Interpreter.done(client.read(NamedRequest.TAG, payload)).result()))
+                : new Interpreter.Plan(NamedRequest.TAG, payload, name);
+    }
+
+    /** The answer to a request as JSON. The request has taken effect, so this prints bytes rather than fail. */
+    String answer(String name, ByteString result) {
+        return json(
+                result,
+                schema -> find(schema, name, /* isEvent= */ false).answer().orElseThrow());
+    }
+
+    /** Subscribes to the events of a name, about a subject or, if that is empty, about none. */
+    Client.Subscription watch(String name, String subject, Consumer<Client.TopicEvent> listener) {
+        var unused = find(ask(), name, /* isEvent= */ true);
+        return client.subscribe(subject.isEmpty() ? name : name + "/" + subject, listener);
+    }
+
+    /** An event as JSON. */
+    String event(String name, ByteString payload) {
+        return json(payload, schema -> find(schema, name, /* isEvent= */ true).type());
+    }
+
+    private String json(ByteString bytes, Function<ApiSchema, Integer> type) {
+        ApiSchema last = known;
+        return decoded(last == null ? ask() : last, bytes, type)
+                .or(() -> decoded(ask(), bytes, type)) // The group may have switched to a later version.
+                .orElseGet(() -> "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}");
+    }
+
+    private static Optional<String> decoded(ApiSchema schema, ByteString bytes, Function<ApiSchema, Integer> type) {
+        try {
+            return Optional.of(new JsonDecoder(schema).decode(type.apply(schema), bytes));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A line for each entry. With a name, the lines of that entry and of the types within it. */
+    String describe(List<String> words) {
+        ApiSchema schema = ask();
+        List<Entry> entries = schema.entries().stream()
+                .filter(entry -> words.isEmpty() || entry.name().equals(words.get(0)))
+                .sorted(Comparator.comparing(Entry::service).thenComparing(Entry::kind))
+                .toList();
+        if (!words.isEmpty() && entries.isEmpty()) {
+            throw unknown("request or event", words.get(0), schema.entries());
+        }
+        Set<String> lines = new LinkedHashSet<>();
+        List<Integer> types = new ArrayList<>();
+        for (Entry entry : entries) {
+            lines.add(entry.service() + ": " + Ascii.toLowerCase(entry.kind().name()) + " " + entry.name() + " "
+                    + layout(schema, entry.type())
+                    + entry.answer()
+                            .map(answer -> " -> " + nameOf(schema, answer))
+                            .orElse(""));
+            schema.type(entry.type()).members().forEach(member -> types.add(member.type()));
+            entry.answer().ifPresent(types::add);
+        }
+        Set<Integer> shown = new TreeSet<>();
+        for (int i = 0; i < types.size() && !words.isEmpty(); i++) {
+            int type = types.get(i);
+            if (shown.add(type)) {
+                schema.type(type).members().forEach(member -> types.add(member.type()));
+                if (!layout(schema, type).equals(nameOf(schema, type))) {
+                    lines.add("  " + nameOf(schema, type) + " = " + layout(schema, type));
+                }
+            }
+        }
+        return String.join("\n", lines);
+    }
+
+    private static String layout(ApiSchema schema, int index) {
+        DataType type = schema.type(index);
+        Stream<Member> members = type.members().stream();
+        return switch (type.form()) {
+            case ENUM -> members.map(constant -> "\"" + constant.name() + "\"").collect(Collectors.joining(" | "));
+            case UNION ->
+                members.map(each -> "{\"" + each.name() + "\": " + nameOf(schema, each.type()) + "}")
+                        .collect(Collectors.joining(" | "));
+            case RECORD, GENERATED ->
+                members.map(field -> "\"" + field.name() + "\": " + nameOf(schema, field))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case BOX ->
+                type.members().get(0).label() == Label.ONE
+                        ? layout(schema, type.members().get(0).type())
+                        : nameOf(schema, index);
+            default -> nameOf(schema, index);
+        };
+    }
+
+    private static String nameOf(ApiSchema schema, Member field) {
+        String name = nameOf(schema, field.type());
+        return field.label() == Label.ONE ? name : field.label() == Label.OPTIONAL ? name + "?" : "[" + name + "]";
+    }
+
+    private static String nameOf(ApiSchema schema, int index) {
+        DataType type = schema.type(index);
+        return switch (type.form()) {
+            case BOX -> nameOf(schema, type.members().get(0));
+            case DURATION, INSTANT -> Ascii.toLowerCase(type.form().name());
+            default -> type.name();
+        };
+    }
+
+    /** The {@code .proto} file of the versions in force. */
+    String protoFile() {
+        return ProtoFile.print(ask(), ProtoFile.USUAL_PACKAGE);
+    }
+
+    private ApiSchema ask() {
+        try {
+            ApiSchema schema = Describe.ask(client);
+            known = schema;
+            return schema;
+        } catch (org.kingcobra.bft.RefusedException e) {
+            throw new Interpreter.RefusedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Entry find(ApiSchema schema, String name, boolean isEvent) {
+        List<Entry> entries = schema.entries().stream()
+                .filter(entry -> (entry.kind() == Kind.EVENT) == isEvent)
+                .toList();
+        return entries.stream()
+                .filter(entry -> entry.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> unknown(isEvent ? "declared event" : "command or query", name, entries));
+    }
+
+    /** Lists the names in the same namespace, those with the same last word, and the other namespaces. */
+    private static IllegalArgumentException unknown(String what, String name, List<Entry> entries) {
+        String namespace = namespace(name);
+        String last = name.substring(namespace.length());
+        List<String> near = new ArrayList<>();
+        Set<String> far = new TreeSet<>();
+        for (Entry entry : entries) {
+            String other = namespace(entry.name());
+            if (Ascii.equalsIgnoreCase(entry.name().substring(other.length()), last)) {
+                near.add(0, entry.name());
+            } else if (other.equals(namespace) || other.isEmpty()) {
+                near.add(entry.name());
+            } else {
+                far.add(other + "*");
+            }
+        }
+        near.addAll(far);
+        return new IllegalArgumentException("the group has no " + what + " " + SafeText.of(name)
+                + (near.isEmpty()
+                        ? ", nor any other"
+                        : "; 'describe' explains those that it has: " + String.join(", ", near)));
+    }
+
+    private static String namespace(String name) {
+        return name.substring(0, name.lastIndexOf('.') + 1);
+    }
+}

@@ -1,0 +1,61 @@
+package org.kingcobra.cli.group;
+
+import java.util.concurrent.Callable;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.ProtoFile;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "schema",
+        description = "Prints the .proto file of typed services. 'client schema' prints that of a running group.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class SchemaCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ServiceOptions services;
+
+    @Option(
+            names = "--service-version",
+            paramLabel = "N",
+            description = "leaves out what later versions add (default: the newest)")
+    private int version = RecordCodec.NEWEST;
+
+    @Option(names = "--package", paramLabel = "NAME", description = "the file's package (default: ${DEFAULT-VALUE})")
+    private String packageName = ProtoFile.USUAL_PACKAGE;
+
+    @Override
+    public Integer call() throws UsageException {
+        if (services.isEmpty() || version < Mount.FIRST_VERSION) {
+            throw new UsageException("expected --service CLASS, and a version from 1");
+        }
+        ApiSchema schema = Services.schema(services.named(), version);
+        if (schema.entries().isEmpty()) {
+            throw new UsageException("expected a typed service with a command, a query or an event");
+        }
+        spec.commandLine().getOut().print(GroupFileOptions.checked(() -> ProtoFile.print(schema, packageName)));
+        return ExitCode.OK;
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new SchemaCommand();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package org.kingcobra.bft;
+
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.Namespace;
+import org.kingcobra.bft.schema.RecordCodec;
+
+/**
+ * The query by which a group describes its typed services, each at its version in force. {@link #ask} sends it.
+ *
+ * <p>Replicas answer it only as an unordered read, and refuse an ordered one as {@link HostStatus#UNKNOWN_REQUEST}. The
+ * names of fields are no part of the state, so a release that renames one cannot make a replica diverge.
+ *
+ * @param page from 0
+ */
+@Namespace("kingcobra")
+public record Describe(int page) implements Query<Describe.Page> {
+    /** A page fits into the answer to an unordered read. */
+    public static final int PAGE_BYTES = 16_000;
+
+    private static final int TRIES = 50;
+
+    /**
+     * A part of the encoded {@link ApiSchema}.
+     *
+     * @param whole the digest of all pages together
+     * @param bytes {@link #PAGE_BYTES} of them, or fewer on the last page
+     */
+    public record Page(Digest whole, ByteString bytes) {}
+
+    /**
+     * Asks a group for its schema. It repeats a read that the replicas did not answer alike or in time.
+     *
+     * @throws NotSentException if that keeps happening, as it does with the engine {@code bftsmart}
+     * @throws RefusedException if the group does not permit the client
+     * @throws ClientException as {@link Client#execute(int, ByteString)} does
+     */
+    public static ApiSchema ask(Client client) {
+        ByteString bytes = ByteString.EMPTY;
+        int failures = 0;
+        while (failures < TRIES) {
+            Answer<Page> answer =
+                    client.submit(new Describe(bytes.size() / PAGE_BYTES)).join();
+            if (answer.is(HostStatus.UNKNOWN_REQUEST)) {
+                failures++;
+                continue;
+            }
+            Page page = answer.orThrow();
+            bytes = bytes.concat(page.bytes());
+            if (page.bytes().size() < PAGE_BYTES) {
+                if (Digest.of(bytes).equals(page.whole())) {
+                    return Answer.decode(bytes, RecordCodec.of(ApiSchema.class));
+                }
+                bytes = ByteString.EMPTY; // The group has switched a version between two pages.
+                failures++;
+            }
+        }
+        throw new NotSentException("the replicas did not describe their services alike and in time, in " + TRIES
+                + " tries: try again, or check the group's status");
+    }
+}

@@ -1,0 +1,339 @@
+package org.kingcobra.bft.schema;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.CaseFormat;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.GenericDescriptor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.schema.Shape.Converted;
+import org.kingcobra.bft.schema.Shape.Enumeration;
+import org.kingcobra.bft.schema.Shape.Generated;
+import org.kingcobra.bft.schema.Shape.ListOf;
+import org.kingcobra.bft.schema.Shape.OptionalOf;
+import org.kingcobra.bft.schema.Shape.Scalar;
+import org.kingcobra.bft.schema.Shape.Struct;
+import org.kingcobra.bft.schema.Shape.Union;
+
+/**
+ * The commands, queries and events of typed services at one version each, as plain data. A tool can encode requests and
+ * decode answers with it, without the services' classes. {@link ProtoFile} prints it.
+ *
+ * @param entries by name, then by kind
+ * @param types all that the entries refer to, by index
+ */
+public record ApiSchema(List<Entry> entries, List<DataType> types) {
+    /** The use of an {@link Entry}. */
+    public enum Kind {
+        COMMAND,
+        QUERY,
+        EVENT
+    }
+
+    /**
+     * A request or an event.
+     *
+     * @param name under which it travels
+     * @param type the index of its type
+     * @param answer the index of its answer's type; empty for an event
+     */
+    public record Entry(String service, Kind kind, String name, int type, Optional<Integer> answer) {}
+
+    /** The kinds of types. A constant from {@code BOOL} on is a scalar, and names its type in Protocol Buffers. */
+    public enum Form {
+        RECORD(""),
+        /** A message around one value that is no message itself. */
+        BOX(""),
+        /** A message with exactly one of its members. */
+        UNION(""),
+        /** A message that {@code protoc} has generated. */
+        GENERATED(""),
+        DURATION(""),
+        INSTANT(""),
+        ENUM(""),
+        BOOL("bool"),
+        INT32("int32"),
+        INT64("int64"),
+        UINT32("uint32"),
+        UINT64("uint64"),
+        SINT32("sint32"),
+        SINT64("sint64"),
+        FIXED32("fixed32"),
+        FIXED64("fixed64"),
+        SFIXED32("sfixed32"),
+        SFIXED64("sfixed64"),
+        FLOAT("float"),
+        DOUBLE("double"),
+        STRING("string"),
+        BYTES("bytes"),
+        BYTE("int32"),
+        SHORT("int32"),
+        CHARACTER("int32"),
+        CLIENT_ID("bytes"),
+        DIGEST("bytes"),
+        UUID("string"),
+        LOCAL_DATE("string"),
+        BIG_DECIMAL("string"),
+        BIG_INTEGER("string");
+
+        private final String scalar;
+
+        Form(String scalar) {
+            this.scalar = scalar;
+        }
+
+        /** Such as {@code int32}; empty for a message or an enum. */
+        public String scalar() {
+            return scalar;
+        }
+
+        public boolean isMessage() {
+            return scalar.isEmpty() && this != ENUM;
+        }
+    }
+
+    /**
+     * A type. Names need not be unique.
+     *
+     * @param name as in {@link Struct#name()}; for a scalar, the name of its form in lower case
+     * @param file the {@code .proto} file that defines it, if there is one
+     * @param members its fields or constants by number, or its cases by name
+     */
+    public record DataType(Form form, String name, String file, List<Member> members) {}
+
+    /** How often a member occurs. */
+    public enum Label {
+        /** Once. A scalar or constant is left out if it is zero. */
+        ONE,
+        OPTIONAL,
+        /** Numbers and constants are packed. */
+        LIST,
+        UNPACKED_LIST
+    }
+
+    /**
+     * A field, a case or a constant.
+     *
+     * @param type the index of its type; a constant has that of its enum
+     * @param since the first version that has it
+     */
+    public record Member(String name, int number, Label label, int type, int since) {}
+
+    public ApiSchema {
+        entries = List.copyOf(entries);
+        types = List.copyOf(types);
+    }
+
+    /** The type with an index. */
+    public DataType type(int index) {
+        return types.get(index);
+    }
+
+    /** Collects entries. The result does not depend on their order, or on anything that only later versions have. */
+    public static final class Builder {
+        private record Added(
+                String service, Kind kind, int version, RecordCodec<?> type, Optional<RecordCodec<?>> answer) {}
+
+        private final Map<String, Added> added = new TreeMap<>();
+        private final Map<String, Integer> indexes = new TreeMap<>();
+        private final List<DataType> types = new ArrayList<>();
+
+        /** Adds an entry as a version has it. It replaces an earlier one of its name and kind. */
+        public void add(String service, Kind kind, int version, RecordCodec<?> type, Optional<RecordCodec<?>> answer) {
+            added.put(type.name() + " " + kind, new Added(service, kind, version, type, answer));
+        }
+
+        public ApiSchema build() {
+            indexes.clear();
+            types.clear();
+            List<Entry> entries = new ArrayList<>();
+            for (Added each : added.values()) {
+                entries.add(new Entry(
+                        each.service,
+                        each.kind,
+                        each.type.name(),
+                        index(each.type.shape(), each.version),
+                        each.answer.map(answer -> index(answer.shape(), each.version))));
+            }
+            return new ApiSchema(entries, types);
+        }
+
+        /** A type takes its index before its members do, so it may contain itself. */
+        private int index(String key, Form form, String name, String file, Supplier<List<Member>> members) {
+            Integer known = indexes.putIfAbsent(key, types.size());
+            if (known != null) {
+                return known;
+            }
+            int index = types.size();
+            types.add(new DataType(form, name, file, List.of()));
+            types.set(index, new DataType(form, name, file, members.get()));
+            return index;
+        }
+
+        private int scalar(Form form) {
+            return index(form.name(), form, Ascii.toLowerCase(form.name()), "", List::of);
+        }
+
+        private int index(Shape shape, int version) {
+            if (shape instanceof Scalar scalar) {
+                return scalar(Form.valueOf(scalar.name()));
+            } else if (shape instanceof Converted converted) {
+                String name = converted.type().getSimpleName();
+                return scalar(
+                        name.equals("UUID")
+                                ? Form.UUID
+                                : Form.valueOf(CaseFormat.UPPER_CAMEL.to(CaseFormat.UPPER_UNDERSCORE, name)));
+            } else if (shape instanceof Generated generated) {
+                return index(generated.prototype().getDescriptorForType());
+            }
+            String key = identity(shape, new ArrayList<>()) + " " + lastChange(shape, version);
+            if (shape instanceof Enumeration enumeration) {
+                return index(
+                        key,
+                        Form.ENUM,
+                        enumeration.name(),
+                        "",
+                        () -> IntStream.range(0, enumeration.constants().size())
+                                .mapToObj(i -> new Member(
+                                        enumeration.constants().get(i).name(),
+                                        i,
+                                        Label.ONE,
+                                        types.size() - 1,
+                                        enumeration.since().get(i)))
+                                .filter(constant -> constant.since() <= version)
+                                .toList());
+            } else if (shape instanceof Union union) {
+                return index(
+                        key,
+                        Form.UNION,
+                        union.name(),
+                        "",
+                        () -> union.cases().stream()
+                                .filter(each -> each.since() <= version)
+                                .map(each -> new Member(
+                                        each.name(),
+                                        each.number(),
+                                        Label.OPTIONAL,
+                                        index(each.shape(), version),
+                                        each.since()))
+                                .toList());
+            }
+            return struct(key, (Struct) shape, version);
+        }
+
+        private int struct(String key, Struct struct, int version) {
+            if (struct.type() == Duration.class) {
+                return index(key, Form.DURATION, struct.name(), "google/protobuf/duration.proto", List::of);
+            } else if (struct.type() == Instant.class) {
+                return index(key, Form.INSTANT, struct.name(), "google/protobuf/timestamp.proto", List::of);
+            }
+            return index(
+                    key,
+                    struct.isBox() ? Form.BOX : Form.RECORD,
+                    struct.name(),
+                    "",
+                    () -> struct.fields().stream()
+                            .filter(field -> field.since() <= version)
+                            .map(field -> new Member(
+                                    field.name(),
+                                    field.number(),
+                                    field.shape() instanceof ListOf
+                                            ? Label.LIST
+                                            : field.shape() instanceof OptionalOf ? Label.OPTIONAL : Label.ONE,
+                                    index(element(field.shape()), version),
+                                    field.since()))
+                            .toList());
+        }
+
+        private static Shape element(Shape shape) {
+            return shape instanceof ListOf list
+                    ? list.element()
+                    : shape instanceof OptionalOf optional ? optional.element() : shape;
+        }
+
+        /** Each codec has shapes of its own. This text is equal for the shapes of one Java type. */
+        private static String identity(Shape shape, List<Shape> enclosing) {
+            if (shape instanceof Struct struct) {
+                StringBuilder text = new StringBuilder(struct.type().getName() + " " + struct.name());
+                if ((struct.isBox() || struct.type().getTypeParameters().length > 0) && !enclosing.contains(struct)) {
+                    enclosing.add(struct);
+                    struct.fields()
+                            .forEach(field -> text.append("(" + identity(element(field.shape()), enclosing) + ")"));
+                }
+                return text.toString();
+            } else if (shape instanceof Union union) {
+                return union.type().getName();
+            } else if (shape instanceof Enumeration enumeration) {
+                return enumeration.type().getName();
+            } else if (shape instanceof Generated generated) {
+                return generated.prototype().getClass().getName();
+            }
+            return shape instanceof Converted converted ? converted.type().getName() : ((Scalar) shape).name();
+        }
+
+        /** Two services may use one type at different versions. It is listed twice only if they see it differently. */
+        private static int lastChange(Shape shape, int version) {
+            return RecordCodec.parts(shape, version).stream()
+                    .flatMap(part -> part instanceof Struct struct
+                            ? struct.fields().stream().map(Shape.Field::since)
+                            : part instanceof Union union
+                                    ? union.cases().stream().map(Shape.Case::since)
+                                    : part instanceof Enumeration enumeration
+                                            ? enumeration.since().stream()
+                                            : Stream.<Integer>empty())
+                    .filter(since -> since <= version)
+                    .reduce(1, Math::max);
+        }
+
+        private int index(GenericDescriptor type) {
+            String name = type.getFullName();
+            String file = type.getFile().getName();
+            if (type instanceof EnumDescriptor enumeration) {
+                return index(
+                        "." + name,
+                        Form.ENUM,
+                        name,
+                        file,
+                        () -> enumeration.getValues().stream()
+                                .map(value ->
+                                        new Member(value.getName(), value.getNumber(), Label.ONE, types.size() - 1, 1))
+                                .toList());
+            }
+            return index(
+                    "." + name,
+                    Form.GENERATED,
+                    name,
+                    file,
+                    () -> ((Descriptor) type)
+                            .getFields().stream()
+                                    .filter(field ->
+                                            field.getType() != FieldDescriptor.Type.GROUP) // No request may hold one.
+                                    .sorted(Comparator.comparingInt(FieldDescriptor::getNumber))
+                                    .map(this::member)
+                                    .toList());
+        }
+
+        private Member member(FieldDescriptor field) {
+            int type = switch (field.getType()) {
+                case MESSAGE -> index(field.getMessageType());
+                case ENUM -> index(field.getEnumType());
+                default -> scalar(Form.valueOf(field.getType().name()));
+            };
+            Label label = field.isRepeated()
+                    ? (field.isPackable() && !field.isPacked() ? Label.UNPACKED_LIST : Label.LIST)
+                    : (field.hasPresence() ? Label.OPTIONAL : Label.ONE);
+            return new Member(field.getName(), field.getNumber(), label, type, 1);
+        }
+    }
+}
