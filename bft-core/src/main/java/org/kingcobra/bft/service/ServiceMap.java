@@ -1,5 +1,7 @@
 package org.kingcobra.bft.service;
 
+import java.nio.ByteBuffer;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.ByteString;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -23,9 +25,14 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
      * A value with what it is charged.
      *
      * @param account see {@link StorageQuota#account()}
-     * @param valueBytes the size of the value's encoding
+     * @param keyBytes the size of the key's encoding
+     * @param valueBytes the size of the value's
      */
-    record Stored<V>(V value, long account, int valueBytes) {}
+record Stored<V>(V value, long account, int keyBytes, int valueBytes) {
+    int chargedBytes() {
+        return StorageQuota.chargedBytes(keyBytes + valueBytes);
+    }
+}
 
     private final ServiceState state;
     private final String name;
@@ -34,6 +41,8 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     private final RecordCodec<V> values;
     private final KeyCodec<K> keyCodec;
     private final ReplicatedMap<SortKey<K>, Stored<V>> entries;
+/** Only ever compared within one call, so it need not be replicated. */
+private long writes;
 
     ServiceMap(ServiceState state, String name, int since, RecordCodec<K> keys, RecordCodec<V> values) {
         super(null, null, /* isReversed= */ false);
@@ -74,23 +83,27 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
      * @throws IllegalArgumentException if the key or value cannot be encoded, such as one with a null field
      */
     public void put(K key, V value) {
-        if (!state.admitsWrite(name, since)) {
-            return;
-        }
-        int version = state.versionFor(since);
-        int keyBytes = state.encode(keys, key, version).size();
-        int valueBytes = state.encode(values, value, version).size();
-        V kept = values.copy(value, version);
-        SortKey<K> sortKey = sortKey(key);
-        long account = charge(entries.view().get(sortKey), keyBytes, valueBytes, version);
-        entries.put(sortKey, new Stored<>(kept, account, valueBytes));
+    SortKey<K> sortKey = sortKey(key);
+    put(sortKey, entries.view().get(sortKey), value);
+}
+
+private void put(SortKey<K> key, @Nullable Stored<V> old, V value) {
+    if (!state.admitsWrite(name, since)) {
+        return;
     }
+    int version = state.versionFor(since);
+    int keyBytes = old != null ? old.keyBytes() : state.encode(keys, key.key(), version).size();
+    int valueBytes = state.encode(values, value, version).size();
+    V kept = values.copy(value, version);
+    long account = charge(old, StorageQuota.chargedBytes(keyBytes + valueBytes), version);
+    writes++;
+entries.put(key, new Stored<>(kept, account, keyBytes, valueBytes));
+}
 
     /** An entry passes to the writer's account only when it grows, so nobody can enlarge another client's charge. */
-    private long charge(@Nullable Stored<V> old, int keyBytes, int valueBytes, int version) {
+    private long charge(@Nullable Stored<V> old, int after, int version) {
         StorageQuota quota = state.quota();
-        int before = old == null ? 0 : StorageQuota.chargedBytes(keyBytes + old.valueBytes());
-        int after = StorageQuota.chargedBytes(keyBytes + valueBytes);
+        int before = old == null ? 0 : old.chargedBytes();
         if (old != null && after <= before) {
             if (after < before) {
                 quota.book(old.account(), after - before);
@@ -109,8 +122,11 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
 
     /** Replaces the value under a key, or the initial value if there is none, by a function of it. Returns the new value. */
     public V update(K key, V initial, UnaryOperator<V> change) {
-        V changed = change.apply(getOrDefault(key, initial));
-        put(key, changed);
+        SortKey<K> sortKey = sortKey(key);
+Stored<V> old = entries.view().get(sortKey);
+long writesBefore = writes;
+V changed = change.apply(old == null ? initial : old.value());
+put(sortKey, writesBefore == writes ? old : entries.view().get(sortKey), changed); // The function may have written here.
         return changed;
     }
 
@@ -121,8 +137,9 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         if (old == null) {
             return Optional.empty();
         }
-        int keyBytes = state.encode(keys, key, state.versionFor(since)).size();
-        state.quota().book(old.account(), -StorageQuota.chargedBytes(keyBytes + old.valueBytes()));
+        work().spend(1L + old.keyBytes() / ServiceState.BYTES_PER_STEP);
+state.quota().book(old.account(), -old.chargedBytes());
+writes++;
         entries.remove(sortKey);
         return Optional.of(old.value());
     }
@@ -158,17 +175,28 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         return state.admitsWrite(name, since);
     }
 
-    /** The account in eight bytes, then the value. */
-    private record StoredCodec<V>(RecordCodec<V> values) implements Codec<Stored<V>> {
-        @Override
-        public ByteString encode(Stored<V> stored) {
-            return Codec.LONG.encode(stored.account()).concat(values.encode(stored.value()));
-        }
+    /** The account in eight bytes, the key's size in four, then the value. */
+private record StoredCodec<V>(RecordCodec<V> values) implements Codec<Stored<V>> {
+    private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
-        @Override
-        public Stored<V> decode(ByteString bytes) throws MalformedStateException {
-            long account = Codec.LONG.decode(bytes.substring(0, Math.min(Long.BYTES, bytes.size())));
-            return new Stored<>(values.decode(bytes.substring(Long.BYTES)), account, bytes.size() - Long.BYTES);
-        }
+    @Override
+    public ByteString encode(Stored<V> stored) {
+        ByteString value = values.encode(stored.value());
+ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + value.size())
+                .putLong(stored.account())
+                .putInt(stored.keyBytes());
+        value.copyTo(bytes);
+        return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
+
+    @Override
+    public Stored<V> decode(ByteString bytes) throws MalformedStateException {
+        if (bytes.size() < HEADER_BYTES) {
+            throw new MalformedStateException("expected an account and a size, got " + bytes.size() + " bytes");
+        }
+        ByteBuffer header = bytes.asReadOnlyByteBuffer();
+        return new Stored<>(
+                values.decode(bytes.substring(HEADER_BYTES)), header.getLong(), header.getInt(), bytes.size() - HEADER_BYTES);
+    }
+}
 }
