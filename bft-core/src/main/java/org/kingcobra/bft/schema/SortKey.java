@@ -13,25 +13,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SortKey<K> implements Comparable<SortKey<K>> {
     private final byte[] bytes;
-/** The first 16 bytes, padded with zeros. They decide most comparisons without a further access to memory. */
-private final long high;
-private final long low;
+    /** The first 16 bytes, padded with zeros. They decide most comparisons without a further access to memory. */
+    private final long high;
+
+    private final long low;
     private final @Nullable K key;
 
     SortKey(byte[] bytes, @Nullable K key) {
         this.bytes = bytes;
         this.key = key;
-high = word(bytes, 0);
-low = word(bytes, Long.BYTES);
-}
-
-private static long word(byte[] bytes, int offset) {
-    long word = 0;
-    for (int i = offset; i < offset + Long.BYTES; i++) {
-        word = word << Byte.SIZE | (i < bytes.length ? Byte.toUnsignedLong(bytes[i]) : 0);
+        high = word(bytes, 0);
+        low = word(bytes, Long.BYTES);
     }
-    return word;
-}
+
+    private static long word(byte[] bytes, int offset) {
+        long word = 0;
+        for (int i = offset; i < offset + Long.BYTES; i++) {
+            word = word << Byte.SIZE | (i < bytes.length ? Byte.toUnsignedLong(bytes[i]) : 0);
+        }
+        return word;
+    }
 
     /** The key. A bound that stands for a prefix has none. */
     public K key() {
@@ -58,9 +59,9 @@ private static long word(byte[] bytes, int offset) {
     @Override
     public int compareTo(SortKey<K> other) {
         if (high != other.high) {
-    return Long.compareUnsigned(high, other.high);
-}
-return low != other.low ? Long.compareUnsigned(low, other.low) : Arrays.compareUnsigned(bytes, other.bytes);
+            return Long.compareUnsigned(high, other.high);
+        }
+        return low != other.low ? Long.compareUnsigned(low, other.low) : Arrays.compareUnsigned(bytes, other.bytes);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.service;
 
-import java.nio.ByteBuffer;
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -28,11 +28,11 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
      * @param keyBytes the size of the key's encoding
      * @param valueBytes the size of the value's
      */
-record Stored<V>(V value, long account, int keyBytes, int valueBytes) {
-    int chargedBytes() {
-        return StorageQuota.chargedBytes(keyBytes + valueBytes);
+    record Stored<V>(V value, long account, int keyBytes, int valueBytes) {
+        int chargedBytes() {
+            return StorageQuota.chargedBytes(keyBytes + valueBytes);
+        }
     }
-}
 
     private final ServiceState state;
     private final String name;
@@ -41,8 +41,8 @@ record Stored<V>(V value, long account, int keyBytes, int valueBytes) {
     private final RecordCodec<V> values;
     private final KeyCodec<K> keyCodec;
     private final ReplicatedMap<SortKey<K>, Stored<V>> entries;
-/** Only ever compared within one call, so it need not be replicated. */
-private long writes;
+    /** Only ever compared within one call, so it need not be replicated. */
+    private long writes;
 
     ServiceMap(ServiceState state, String name, int since, RecordCodec<K> keys, RecordCodec<V> values) {
         super(null, null, /* isReversed= */ false);
@@ -83,22 +83,24 @@ private long writes;
      * @throws IllegalArgumentException if the key or value cannot be encoded, such as one with a null field
      */
     public void put(K key, V value) {
-    SortKey<K> sortKey = sortKey(key);
-    put(sortKey, entries.view().get(sortKey), value);
-}
-
-private void put(SortKey<K> key, @Nullable Stored<V> old, V value) {
-    if (!state.admitsWrite(name, since)) {
-        return;
+        SortKey<K> sortKey = sortKey(key);
+        put(sortKey, entries.view().get(sortKey), value);
     }
-    int version = state.versionFor(since);
-    int keyBytes = old != null ? old.keyBytes() : state.encode(keys, key.key(), version).size();
-    int valueBytes = state.encode(values, value, version).size();
-    V kept = values.copy(value, version);
-    long account = charge(old, StorageQuota.chargedBytes(keyBytes + valueBytes), version);
-    writes++;
-entries.put(key, new Stored<>(kept, account, keyBytes, valueBytes));
-}
+
+    private void put(SortKey<K> key, @Nullable Stored<V> old, V value) {
+        if (!state.admitsWrite(name, since)) {
+            return;
+        }
+        int version = state.versionFor(since);
+        int keyBytes = old != null
+                ? old.keyBytes()
+                : state.encode(keys, key.key(), version).size();
+        int valueBytes = state.encode(values, value, version).size();
+        V kept = values.copy(value, version);
+        long account = charge(old, StorageQuota.chargedBytes(keyBytes + valueBytes), version);
+        writes++;
+        entries.put(key, new Stored<>(kept, account, keyBytes, valueBytes));
+    }
 
     /** An entry passes to the writer's account only when it grows, so nobody can enlarge another client's charge. */
     private long charge(@Nullable Stored<V> old, int after, int version) {
@@ -123,10 +125,13 @@ entries.put(key, new Stored<>(kept, account, keyBytes, valueBytes));
     /** Replaces the value under a key, or the initial value if there is none, by a function of it. Returns the new value. */
     public V update(K key, V initial, UnaryOperator<V> change) {
         SortKey<K> sortKey = sortKey(key);
-Stored<V> old = entries.view().get(sortKey);
-long writesBefore = writes;
-V changed = change.apply(old == null ? initial : old.value());
-put(sortKey, writesBefore == writes ? old : entries.view().get(sortKey), changed); // The function may have written here.
+        Stored<V> old = entries.view().get(sortKey);
+        long writesBefore = writes;
+        V changed = change.apply(old == null ? initial : old.value());
+        put(
+                sortKey,
+                writesBefore == writes ? old : entries.view().get(sortKey),
+                changed); // The function may have written here.
         return changed;
     }
 
@@ -138,8 +143,8 @@ put(sortKey, writesBefore == writes ? old : entries.view().get(sortKey), changed
             return Optional.empty();
         }
         work().spend(1L + old.keyBytes() / ServiceState.BYTES_PER_STEP);
-state.quota().book(old.account(), -old.chargedBytes());
-writes++;
+        state.quota().book(old.account(), -old.chargedBytes());
+        writes++;
         entries.remove(sortKey);
         return Optional.of(old.value());
     }
@@ -176,27 +181,30 @@ writes++;
     }
 
     /** The account in eight bytes, the key's size in four, then the value. */
-private record StoredCodec<V>(RecordCodec<V> values) implements Codec<Stored<V>> {
-    private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
+    private record StoredCodec<V>(RecordCodec<V> values) implements Codec<Stored<V>> {
+        private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
-    @Override
-    public ByteString encode(Stored<V> stored) {
-        ByteString value = values.encode(stored.value());
-ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + value.size())
-                .putLong(stored.account())
-                .putInt(stored.keyBytes());
-        value.copyTo(bytes);
-        return UnsafeByteOperations.unsafeWrap(bytes.array());
-    }
-
-    @Override
-    public Stored<V> decode(ByteString bytes) throws MalformedStateException {
-        if (bytes.size() < HEADER_BYTES) {
-            throw new MalformedStateException("expected an account and a size, got " + bytes.size() + " bytes");
+        @Override
+        public ByteString encode(Stored<V> stored) {
+            ByteString value = values.encode(stored.value());
+            ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + value.size())
+                    .putLong(stored.account())
+                    .putInt(stored.keyBytes());
+            value.copyTo(bytes);
+            return UnsafeByteOperations.unsafeWrap(bytes.array());
         }
-        ByteBuffer header = bytes.asReadOnlyByteBuffer();
-        return new Stored<>(
-                values.decode(bytes.substring(HEADER_BYTES)), header.getLong(), header.getInt(), bytes.size() - HEADER_BYTES);
+
+        @Override
+        public Stored<V> decode(ByteString bytes) throws MalformedStateException {
+            if (bytes.size() < HEADER_BYTES) {
+                throw new MalformedStateException("expected an account and a size, got " + bytes.size() + " bytes");
+            }
+            ByteBuffer header = bytes.asReadOnlyByteBuffer();
+            return new Stored<>(
+                    values.decode(bytes.substring(HEADER_BYTES)),
+                    header.getLong(),
+                    header.getInt(),
+                    bytes.size() - HEADER_BYTES);
+        }
     }
-}
 }

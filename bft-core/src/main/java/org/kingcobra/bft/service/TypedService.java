@@ -6,16 +6,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -35,6 +32,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration.Kind;
+import org.kingcobra.bft.service.HandlerTable.Handler;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -54,18 +52,14 @@ final class TypedService implements Dispatcher {
     /** One clock reading begins no further timer after this much work, and likewise no further lapse. */
     private static final long DUE_STEPS_MAX = 1 << 21;
 
-    private record Handler(Declaration declaration, BiFunction<Object, Invocation, ?> function) {}
-
     private record Listener(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {}
 
     private final ServiceState state;
     private final ServiceTimers timers;
     private final ReplicatedCell<Long> lastId;
     private final List<Declaration> declarations = new ArrayList<>();
-    /** By name, then by first version. */
-    private final Map<String, NavigableMap<Integer, Handler>> requests = new LinkedHashMap<>();
-
-    private final Map<String, NavigableMap<Integer, Handler>> timerHandlers = new LinkedHashMap<>();
+    private final HandlerTable requests = new HandlerTable();
+    private final HandlerTable timerHandlers = new HandlerTable();
     private final Map<String, Integer> eventVersions = new LinkedHashMap<>();
     private final List<Listener> listeners = new ArrayList<>();
     private final List<LeasedMap<?, ?>> leasedMaps = new ArrayList<>();
@@ -104,10 +98,7 @@ final class TypedService implements Dispatcher {
 
     void handle(Declaration declaration, BiFunction<Object, Invocation, ?> function) {
         declare(declaration);
-        Handler other = (declaration.kind() == Kind.TIMER ? timerHandlers : requests)
-                .computeIfAbsent(declaration.name(), unused -> new TreeMap<>())
-                .put(declaration.since(), new Handler(declaration, function));
-        checkArgument(other == null, "%s has two handlers in version %s", declaration.name(), declaration.since());
+        (declaration.kind() == Kind.TIMER ? timerHandlers : requests).add(new Handler(declaration, function));
     }
 
     void listen(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {
@@ -150,14 +141,13 @@ final class TypedService implements Dispatcher {
     }
 
     boolean hasTimerInForce(String name) {
-        checkArgument(timerHandlers.containsKey(name), "%s has no handler: declare one with service.timer(...)", name);
+        checkArgument(
+                timerHandlers.names().contains(name), "%s has no handler: declare one with service.timer(...)", name);
         return inForce(timerHandlers, name) != null;
     }
 
-    private @Nullable Handler inForce(Map<String, NavigableMap<Integer, Handler>> handlers, String name) {
-        NavigableMap<Integer, Handler> versions = handlers.get(name);
-        Map.Entry<Integer, Handler> newest = versions == null ? null : versions.floorEntry(state.version());
-        return newest == null ? null : newest.getValue();
+    private @Nullable Handler inForce(HandlerTable handlers, String name) {
+        return handlers.find(name, state.version());
     }
 
     @Override
@@ -179,7 +169,7 @@ final class TypedService implements Dispatcher {
 
     @Override
     public Set<String> requestNames() {
-        return Collections.unmodifiableSet(requests.keySet());
+        return requests.names();
     }
 
     @Override

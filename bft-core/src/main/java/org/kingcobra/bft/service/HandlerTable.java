@@ -1,0 +1,53 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ObjectArrays;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The handlers of one typed service by name. A name has one handler for each version that changes its rule. */
+final class HandlerTable {
+    record Handler(Declaration declaration, BiFunction<Object, Invocation, ?> function) {}
+
+    /** The newest version comes first. */
+    private final Map<String, Handler[]> byName = new LinkedHashMap<>();
+
+    void add(Handler handler) {
+        Declaration declaration = handler.declaration();
+        Handler[] others = byName.getOrDefault(declaration.name(), new Handler[0]);
+        for (Handler other : others) {
+            checkArgument(
+                    other.declaration().since() != declaration.since(),
+                    "%s has two handlers in version %s",
+                    declaration.name(),
+                    declaration.since());
+        }
+        Handler[] all = ObjectArrays.concat(others, handler);
+        Arrays.sort(all, Comparator.comparingInt(each -> -each.declaration().since()));
+        byName.put(declaration.name(), all);
+    }
+
+    /** The names that any version has. */
+    Set<String> names() {
+        return Collections.unmodifiableSet(byName.keySet());
+    }
+
+    /** Null if the version has no such handler. */
+    @Nullable
+    Handler find(String name, int version) {
+        Handler[] handlers = byName.get(name);
+        for (int i = 0; handlers != null && i < handlers.length; i++) {
+            if (handlers[i].declaration().since() <= version) {
+                return handlers[i];
+            }
+        }
+        return null;
+    }
+}
