@@ -183,10 +183,10 @@ final class TypedService implements Dispatcher {
     }
 
     void describe(ApiSchema.Builder schema, String service, int version) {
-        for (NavigableMap<Integer, Handler> versions : requests.values()) {
-            Map.Entry<Integer, Handler> newest = versions.floorEntry(version);
+        for (String name : requests.names()) {
+            Handler newest = requests.find(name, version);
             if (newest != null) {
-                Declaration request = newest.getValue().declaration();
+                Declaration request = newest.declaration();
                 ApiSchema.Kind kind = request.kind() == Kind.QUERY ? ApiSchema.Kind.QUERY : ApiSchema.Kind.COMMAND;
                 schema.add(service, kind, version, request.type(), request.result());
             }
