@@ -45,7 +45,7 @@ final class RequestFacts {
                     case REPLIED -> request.grievances().reportedEarly() ? Finding.STATES : Finding.REFUTES;
                     // a silent provider and lost messages look the same: the benefit of the doubt (M-ARB-04)
                     case EXPIRED -> endedInTime(request) ? Finding.STATES : Finding.INDICATES;
-                    case OPEN -> Finding.STATES;
+                    case OPEN, DECLINED -> Finding.STATES;
                 };
             case POOR_GOODS -> Finding.STATES;
         };

@@ -5,11 +5,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.wire.ReportProblem;
 
-/** What a problem report says: whom it accuses, over which request if any, and what is attached. */
-public record Complaint(ClientId accused, Optional<RequestId> request, List<ByteString> evidence) {
+/** The command that reports a problem. It names the accused and perhaps a request, and carries evidence. */
+public record Complaint(ClientId accused, Optional<RequestId> request, List<ByteString> evidence)
+        implements Command<ReportId> {
     public Complaint {
         evidence = List.copyOf(evidence);
         checkArgument(
@@ -23,19 +24,5 @@ public record Complaint(ClientId accused, Optional<RequestId> request, List<Byte
                 "expected evidence of at most %s bytes, got %s",
                 MarketLimits.EVIDENCE_BYTES,
                 bytes);
-    }
-
-    static Complaint of(ReportProblem wire) {
-        return new Complaint(
-                new ClientId(wire.getAccused()),
-                wire.hasRequest() ? Optional.of(RequestWire.request(wire.getRequest())) : Optional.empty(),
-                wire.getEvidenceList());
-    }
-
-    ReportProblem toWire() {
-        ReportProblem.Builder wire =
-                ReportProblem.newBuilder().setAccused(accused.key()).addAllEvidence(evidence);
-        request.ifPresent(about -> wire.setRequest(RequestWire.key(about)));
-        return wire.build();
     }
 }

@@ -1,197 +1,162 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Purse;
-import org.kingcobra.request.wire.DecideSuggestion;
-import org.kingcobra.request.wire.DeleteType;
-import org.kingcobra.request.wire.DeregisterOffer;
-import org.kingcobra.request.wire.ListOffers;
-import org.kingcobra.request.wire.ListSuggestions;
-import org.kingcobra.request.wire.LookUpRequest;
-import org.kingcobra.request.wire.MakeSuggestion;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.OfferList;
-import org.kingcobra.request.wire.RequestEntry;
-import org.kingcobra.request.wire.SuggestionList;
+import org.kingcobra.request.MarketCommands.DecideSuggestion;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.ListOffers;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
+import org.kingcobra.request.MarketCommands.ListSuggestions;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.MakeSuggestion;
+import org.kingcobra.request.MarketCommands.OfferPage;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
+import org.kingcobra.request.MarketEvents.RequestClosed;
+import org.kingcobra.request.MarketEvents.RequestOpened;
 
 /**
- * One participant's access to the market. Every method returns at once; the future completes as {@link Client#submit} says. Safe
- * for use from many threads. Arguments that no command can carry throw {@link IllegalArgumentException} at the call.
+ * One participant's access to the market, with orders and goods as bytes. {@code TypedMarket} trades records instead. Each
+ * method returns at once, and its future completes as {@link Client#submit} says. The {@link MarketCommands} explain the
+ * arguments; an invalid one throws an {@link IllegalArgumentException}. Any thread may use it.
  */
 public final class MarketClient {
     private final Client client;
-    private final Calls calls;
     private final Purse purse;
 
     public MarketClient(Client client) {
         this.client = client;
-        calls = new Calls(client);
         purse = Purse.of(client);
     }
 
     public ClientId id() {
-        return calls.id();
+        return client.id();
     }
 
     public TopicClient topics() {
-        return new TopicClient(calls);
+        return new TopicClient(client);
     }
 
     public QueueClient queues() {
-        return new QueueClient(calls);
+        return new QueueClient(client);
     }
 
+    /** Defines a type without a schema. */
     public CompletableFuture<Answer<Done>> defineType(TypeId type, String name) {
-        return calls.ask(MarketCommands.defineType(type, name), result -> Done.DONE);
+        return client.submit(new DefineType(type, name, Optional.empty()));
     }
 
-    /** Of who defined it, while nobody offers it. */
     public CompletableFuture<Answer<Done>> deleteType(TypeId type) {
-        return calls.done(Calls.command().setDeleteType(DeleteType.newBuilder().setType(type.number())));
+        return client.submit(new DeleteType(type));
     }
 
-    /** Offers a service, or the same one at another price from now on. {@code timeFrameMicros} 0 is without a time frame. */
+    /** Offers a type without a schema, or changes the offer. A time frame of 0 is none. */
     public CompletableFuture<Answer<Done>> offer(TypeId type, String name, long price, long timeFrameMicros) {
-        return calls.ask(MarketCommands.offer(type, name, price, timeFrameMicros), result -> Done.DONE);
+        return client.submit(new RegisterOffer(type, name, price, timeFrameMicros, Optional.empty()));
     }
 
     public CompletableFuture<Answer<Done>> withdrawOffer(TypeId type) {
-        return calls.done(
-                Calls.command().setDeregisterOffer(DeregisterOffer.newBuilder().setType(type.number())));
+        return client.submit(new WithdrawOffer(type));
     }
 
     /** All offers of a type, by provider. */
     public CompletableFuture<Answer<List<ServiceOffer>>> offers(TypeId type) {
-        return offersFrom(ListOffers.newBuilder().setType(type.number()), new ArrayList<>());
+        return offers(new ListOffers(type, Optional.empty()), new ArrayList<>());
     }
 
-    private CompletableFuture<Answer<List<ServiceOffer>>> offersFrom(
-            ListOffers.Builder page, List<ServiceOffer> found) {
-        return calls.ask(Calls.command().setListOffers(page), OfferList::parseFrom)
-                .thenCompose(answer -> {
-                    answer.value().stream()
-                            .flatMap(list -> list.getOffersList().stream())
-                            .map(ServiceOffer::of)
-                            .forEach(found::add);
-                    ByteString next =
-                            answer.value().map(OfferList::getNextProvider).orElse(ByteString.EMPTY);
-                    return next.isEmpty()
-                            ? CompletableFuture.completedFuture(answer.with(List.copyOf(found)))
-                            : offersFrom(page.setFromProvider(next), found);
-                });
+    private CompletableFuture<Answer<List<ServiceOffer>>> offers(ListOffers query, List<ServiceOffer> found) {
+        return client.submit(query).thenCompose(answer -> {
+            answer.value().ifPresent(page -> found.addAll(page.offers()));
+            return answer.value().filter(OfferPage::hasMore).isPresent()
+                    ? offers(
+                            new ListOffers(
+                                    query.type(),
+                                    Optional.of(found.get(found.size() - 1).provider())),
+                            found)
+                    : CompletableFuture.completedFuture(answer.with(List.copyOf(found)));
+        });
     }
 
     /**
-     * Publishes a request and pays into escrow. The same order again shows what became of it, and does nothing. The {@link Purse} writes
-     * orders down as it does payments.
+     * Publishes a request and pays into escrow. The {@link Purse} records the order first, as it does a payment.
      *
      * @throws IllegalStateException if another payment of this client uses one of the coins
      * @throws ClientException if nothing was sent and nothing will be: the coins are free
      */
     public CompletableFuture<Answer<ServiceRequest>> request(PurchaseOrder order) {
-        ByteString command = MarketCommands.request(order);
-        return purse.send(client, RequestService.TAG, order.coins(), command).thenApply(MarketClient::ordered);
+        return purse.send(client, order.coins(), order);
     }
 
-    /** What became of an order that was sent again. */
+    /** The outcome of an order that was sent again. */
     public record Settled(PurchaseOrder order, Answer<ServiceRequest> answer) {}
 
     /**
-     * Sends orders again that have no answer: to be called when a program starts again, before it orders anything. The market takes each
-     * once. Orders that were answered just before a crash are among them.
+     * Sends the unanswered orders again, and those that were answered just before a crash. The market takes each once.
+     * A program that restarts calls this before it orders anything.
      */
     public CompletableFuture<List<Settled>> settle() {
-        return purse.settle(
-                client, RequestService.TAG, (command, reply) -> new Settled(order(command), ordered(reply)));
+        return purse.settle(client, PurchaseOrder.class, Settled::new);
     }
 
-    private static PurchaseOrder order(ByteString command) {
-        try {
-            return PurchaseOrder.of(MarketCommand.parseFrom(command).getPublishRequest());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected an order", e);
-        }
-    }
-
-    private static Answer<ServiceRequest> ordered(Reply reply) {
-        return Calls.answer(reply, MarketClient::serviceRequest);
-    }
-
-    /** Delivers the goods and is paid, both or neither. */
     public CompletableFuture<Answer<ServiceRequest>> reply(RequestId request, long charge, ByteString goods) {
-        return calls.ask(MarketCommands.reply(request, charge, goods), MarketClient::serviceRequest);
+        return client.submit(new ReplyToRequest(request, charge, goods));
+    }
+
+    public CompletableFuture<Answer<ServiceRequest>> decline(RequestId request, String reason) {
+        return client.submit(new DeclineRequest(request, reason));
     }
 
     public CompletableFuture<Answer<ServiceRequest>> lookUp(RequestId request) {
-        return calls.ask(
-                Calls.command().setLookUpRequest(LookUpRequest.newBuilder().setRequest(RequestWire.key(request))),
-                MarketClient::serviceRequest);
+        return client.submit(new LookUpRequest(request));
+    }
+
+    /** The requests of a type that wait for this client's reply. */
+    public CompletableFuture<Answer<List<RequestId>>> openRequests(TypeId type) {
+        return client.submit(new ListOpenRequests(type, id()));
     }
 
     public CompletableFuture<Answer<ReportId>> report(Complaint complaint) {
-        return client.submit(RequestService.TAG, MarketCommands.report(complaint))
-                .thenApply(MarketCommands::reported);
+        return client.submit(complaint);
     }
 
-    /** Answers the suggestion's number. */
+    /** Answers with the suggestion's number. */
     public CompletableFuture<Answer<Long>> suggest(String text) {
-        return calls.ask(
-                Calls.command()
-                        .setMakeSuggestion(MakeSuggestion.newBuilder().setText(RequestWire.text("suggestion", text))),
-                Calls::number);
+        return client.submit(new MakeSuggestion(text));
     }
 
-    /** For the authority. */
     public CompletableFuture<Answer<Done>> decide(long suggestion, boolean accept, String reason) {
-        return calls.done(Calls.command()
-                .setDecideSuggestion(DecideSuggestion.newBuilder()
-                        .setNumber(RequestWire.number("suggestion", suggestion))
-                        .setAccept(accept)
-                        .setReason(RequestWire.text("reason", reason))));
+        return client.submit(new DecideSuggestion(suggestion, accept, reason));
     }
 
     public CompletableFuture<Answer<List<Suggestion>>> suggestions(long fromNumber) {
-        return calls.ask(
-                Calls.command()
-                        .setListSuggestions(ListSuggestions.newBuilder()
-                                .setFromNumber(RequestWire.number("suggestion", fromNumber))),
-                result -> SuggestionList.parseFrom(result).getSuggestionsList().stream()
-                        .map(Suggestion::of)
-                        .toList());
+        return client.submit(new ListSuggestions(fromNumber));
     }
 
-    /** Hears every request of a type when it is published, as {@link Client#subscribe} says. */
+    /** Hears every new request of a type, whoever its provider is, as {@link Client#subscribe} says. */
     public Client.Subscription onRequests(TypeId type, Consumer<ServiceRequest> listener) {
-        return calls.hear(Pushes.requests(type), MarketClient::serviceRequest, listener);
+        return client.on(RequestOpened.class, MarketEvents.subject(type), event -> listener.accept(event.request()));
     }
 
-    /** Hears the end of each of one's own requests: the reply, or that there is none. */
+    /** Hears the end of each of this client's requests, with or without a reply. */
     public Client.Subscription onReplies(Consumer<ServiceRequest> listener) {
-        return calls.hear(Pushes.replies(id()), MarketClient::serviceRequest, listener);
+        return client.on(RequestClosed.class, MarketEvents.subject(id()), event -> listener.accept(event.request()));
     }
 
-    /** Hears what of one's own the market has removed, since it was not used for long or made room for somebody with more at stake. */
+    /** Hears which of this client's entries have lapsed or were displaced. */
     public Client.Subscription onRemovals(Consumer<Removal> listener) {
-        return calls.hear(
-                Pushes.REMOVALS, bytes -> Removal.of(org.kingcobra.request.wire.Removal.parseFrom(bytes)), removal -> {
-                    if (removal.owner().equals(id())) {
-                        listener.accept(removal);
-                    }
-                });
-    }
-
-    private static ServiceRequest serviceRequest(ByteString bytes) throws InvalidProtocolBufferException {
-        return ServiceRequest.of(RequestEntry.parseFrom(bytes));
+        return client.on(Removal.class, MarketEvents.subject(id()), listener);
     }
 }

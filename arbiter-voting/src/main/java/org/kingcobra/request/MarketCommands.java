@@ -1,53 +1,206 @@
 package org.kingcobra.request;
 
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.request.wire.DefineType;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.PublishReply;
-import org.kingcobra.request.wire.RegisterOffer;
+import static com.google.common.base.Preconditions.checkArgument;
 
-/** The payloads of a trade, for {@link RequestService#TAG}. {@link MarketClient} sends them, and explains them. */
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The market's commands, queries and answers, beside {@link PurchaseOrder} and {@link Complaint}. Send them with
+ * {@link Client#call} or through a {@link MarketClient}. A constructor throws an {@link IllegalArgumentException} for an
+ * argument outside the {@link MarketLimits}.
+ */
 public final class MarketCommands {
     private MarketCommands() {}
 
-    public static ByteString defineType(TypeId type, String name) {
-        return encode(Calls.command()
-                .setDefineType(DefineType.newBuilder().setType(type.number()).setName(RequestWire.name("type", name))));
+    /** Defines a type. With a schema, it takes only offers and orders that name the same schema. */
+    public record DefineType(TypeId type, String name, Optional<Digest> schema) implements Command<Done> {
+        public DefineType {
+            MarketArguments.name("type", name);
+        }
     }
 
-    public static ByteString offer(TypeId type, String name, long price, long timeFrameMicros) {
-        return encode(Calls.command()
-                .setRegisterOffer(RegisterOffer.newBuilder()
-                        .setType(type.number())
-                        .setName(RequestWire.name("service", name))
-                        .setPrice(RequestWire.price(price))
-                        .setTimeFrameMicros(RequestWire.timeFrame(timeFrameMicros))));
+    /** Deletes a type that the client has defined, unless somebody offers it. */
+    public record DeleteType(TypeId type) implements Command<Done> {}
+
+    /** Asks for the definition of a type. */
+    public record LookUpType(TypeId type) implements Query<RequestType> {}
+
+    /**
+     * Offers a service, or changes the client's offer. Open requests keep their price.
+     *
+     * @param timeFrameMicros how long the provider may take; 0 is without a time frame
+     */
+    public record RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema)
+            implements Command<Done> {
+        public RegisterOffer {
+            MarketArguments.name("service", name);
+            MarketArguments.price(price);
+            MarketArguments.timeFrame(timeFrameMicros);
+        }
     }
 
-    public static ByteString request(PurchaseOrder order) {
-        return encode(Calls.command().setPublishRequest(order.toWire()));
+    /** Ends the client's offer. Its open requests stay open. */
+    public record WithdrawOffer(TypeId type) implements Command<Done> {}
+
+    /** Asks for one page of a type's offers, sorted by provider. */
+    public record ListOffers(TypeId type, Optional<ClientId> afterProvider) implements Query<OfferPage> {}
+
+    /** At most {@link MarketLimits#LISTED_OFFERS} offers. */
+    public record OfferPage(List<ServiceOffer> offers, boolean hasMore) {}
+
+    /** Delivers the goods and collects the price: both or neither. */
+    public record ReplyToRequest(RequestId request, long charge, ByteString goods) implements Command<ServiceRequest> {
+        public ReplyToRequest {
+            MarketArguments.price(charge);
+            MarketArguments.body(goods);
+        }
     }
 
-    public static ByteString reply(RequestId request, long charge, ByteString goods) {
-        return encode(Calls.command()
-                .setPublishReply(PublishReply.newBuilder()
-                        .setRequest(RequestWire.key(request))
-                        .setCharge(RequestWire.price(charge))
-                        .setBody(RequestWire.body(goods))));
+    /** Ends a request that its provider will not serve. The buyer gets the reason and the price. */
+    public record DeclineRequest(RequestId request, String reason) implements Command<ServiceRequest> {
+        public DeclineRequest {
+            checkArgument(
+                    reason.length() <= MarketLimits.DECLINE_REASON_CHARACTERS,
+                    "expected a reason of at most %s characters, got %s",
+                    MarketLimits.DECLINE_REASON_CHARACTERS,
+                    reason.length());
+        }
     }
 
-    public static ByteString report(Complaint complaint) {
-        return encode(Calls.command().setReportProblem(complaint.toWire()));
+    /** Asks for a request that is open or still remembered. */
+    public record LookUpRequest(RequestId request) implements Query<ServiceRequest> {}
+
+    /** Asks for the requests of a type that wait for a provider's reply. */
+    public record ListOpenRequests(TypeId type, ClientId provider) implements Query<List<RequestId>> {}
+
+    /** Creates a topic that the client owns. */
+    public record CreateTopic(String topic) implements Command<Done> {
+        public CreateTopic {
+            MarketArguments.name("topic", topic);
+        }
     }
 
-    /** Decodes the reply to a {@link #report}. */
-    public static Answer<ReportId> reported(Reply reply) {
-        return Calls.answer(reply, result -> new ReportId(Calls.number(result)));
+    /** Deletes a topic that the client owns, with its messages. */
+    public record DeleteTopic(String topic) implements Command<Done> {
+        public DeleteTopic {
+            MarketArguments.name("topic", topic);
+        }
     }
 
-    private static ByteString encode(MarketCommand.Builder command) {
-        return command.build().toByteString();
+    /** Appends a message to a topic, and answers with its number. */
+    public record PublishMessage(String topic, ByteString body) implements Command<Long> {
+        public PublishMessage {
+            MarketArguments.name("topic", topic);
+            MarketArguments.body(body);
+        }
+    }
+
+    /** Subscribes to a topic, and answers with the number of its next message. */
+    public record Subscribe(String topic) implements Command<Long> {
+        public Subscribe {
+            MarketArguments.name("topic", topic);
+        }
+    }
+
+    /** Ends a subscription, also one to a deleted topic. */
+    public record Unsubscribe(String topic) implements Command<Done> {
+        public Unsubscribe {
+            MarketArguments.name("topic", topic);
+        }
+    }
+
+    /** Fetches retained messages for a subscriber. It is a command because it keeps topic and subscription from lapsing. */
+    public record FetchMessages(String topic, long fromNumber, int most) implements Command<MessagePage> {
+        public FetchMessages {
+            MarketArguments.name("topic", topic);
+            MarketArguments.number("message", fromNumber);
+            MarketArguments.count("messages", most, MarketLimits.FETCH_MESSAGES);
+        }
+    }
+
+    /**
+     * Part of a topic.
+     *
+     * @param nextNumber the number of the message that will be published next
+     */
+    public record MessagePage(List<TopicMessage> messages, long nextNumber) {}
+
+    /** Creates a queue that the client owns. */
+    public record CreateQueue(String queue, int capacityItems) implements Command<Done> {
+        public CreateQueue {
+            MarketArguments.name("queue", queue);
+            MarketArguments.count("items", capacityItems, MarketLimits.QUEUE_ITEMS);
+        }
+    }
+
+    /** Deletes a queue that the client owns, with its items. */
+    public record DeleteQueue(String queue) implements Command<Done> {
+        public DeleteQueue {
+            MarketArguments.name("queue", queue);
+        }
+    }
+
+    /** Appends an item to a queue. */
+    public record Enqueue(String queue, ByteString body) implements Command<EnqueuedItem> {
+        public Enqueue {
+            MarketArguments.name("queue", queue);
+            MarketArguments.body(body);
+        }
+    }
+
+    /**
+     * The answer to {@link Enqueue}.
+     *
+     * @param freeItems how many more items of this size the queue takes
+     */
+    public record EnqueuedItem(long number, int freeItems) {}
+
+    /** Leases the first ready item of a queue. */
+    public record ClaimItem(String queue, long leaseMicros) implements Command<ClaimedItem> {
+        public ClaimItem {
+            MarketArguments.name("queue", queue);
+            MarketArguments.lease(leaseMicros);
+        }
+    }
+
+    /** A leased item. Unless it is acknowledged before that agreed time, others can claim it again. */
+    public record ClaimedItem(QueueItem item, long leaseUntilMicros) {}
+
+    /** Removes an item that the client has claimed. */
+    public record Acknowledge(String queue, long number) implements Command<Done> {
+        public Acknowledge {
+            MarketArguments.name("queue", queue);
+            MarketArguments.number("item", number);
+        }
+    }
+
+    /** Makes a suggestion, and answers with its number. */
+    public record MakeSuggestion(String text) implements Command<Long> {
+        public MakeSuggestion {
+            MarketArguments.text("suggestion", text);
+        }
+    }
+
+    /** Accepts or declines a suggestion for good. Only the authority may send it. */
+    public record DecideSuggestion(long number, boolean accept, String reason) implements Command<Done> {
+        public DecideSuggestion {
+            MarketArguments.number("suggestion", number);
+            MarketArguments.text("reason", reason);
+        }
+    }
+
+    /** Asks for at most {@link MarketLimits#LISTED_SUGGESTIONS} open and decided suggestions, by number. */
+    public record ListSuggestions(long fromNumber) implements Query<List<Suggestion>> {
+        public ListSuggestions {
+            MarketArguments.number("suggestion", fromNumber);
+        }
     }
 }

@@ -1,9 +1,11 @@
 package org.kingcobra.request;
 
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.state.Leases;
 
 /**
- * How much the market keeps. Every lasting thing has a place, an owner and a longest time: see {@link Places}. docs/costs.md says what all of it
+ * How much the market keeps. Every lasting thing has a place, an owner and a longest time: see {@link LeasedMap}. docs/costs.md says what all of it
  * comes to in bytes.
  */
 public final class MarketLimits {
@@ -37,6 +39,7 @@ public final class MarketLimits {
     public static final long OPEN_REQUEST_GRACE_MICROS = HOUR_MICROS;
 
     public static final int COINS_PER_REQUEST = 256;
+    public static final int DECLINE_REASON_CHARACTERS = 256;
     /** Message ids whose boot epoch is further ahead of agreed time are refused. */
     public static final long BOOT_AHEAD_MICROS_MAX = DAY_MICROS;
     /** Floors under the ids of forgotten requests, each shared by the buyers' nodes that hash to it. */
@@ -84,14 +87,17 @@ public final class MarketLimits {
     public static final int DECIDED_SUGGESTIONS = 512;
     public static final int LISTED_SUGGESTIONS = 32;
 
-    /** What falls due in one advance of agreed time; the rest waits for the next. */
-    public static final int DUE_PER_ADVANCE = 256;
-    /** Places of each kind that lapse in one advance of agreed time: a queue or a topic takes its contents with it. */
-    public static final int LAPSED_PER_ADVANCE = 16;
+    /** Twice the charge of a full market, and more. So the limits above bind first, and no client meets the storage quota. */
+    static final long CAPACITY_BYTES = 1L << 30;
 
     private MarketLimits() {}
 
-    static Leases.Terms places(int inAll, int perClient) {
+    /** The bytes that a message or an item counts for. */
+    static int occupiedBytes(ByteString body) {
+        return body.size() + MESSAGE_OVERHEAD_BYTES;
+    }
+
+    static Leases.Terms leases(int inAll, int perClient) {
         return new Leases.Terms(inAll, perClient, IDLE_MICROS, GRACE_MICROS);
     }
 }

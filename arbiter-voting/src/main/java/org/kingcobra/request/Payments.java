@@ -6,8 +6,8 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
@@ -44,41 +44,33 @@ final class Payments {
         return Optional.of(new RequestId(new ClientId(buyer), message));
     }
 
-    /** Puts the buyer's coins aside; a refusal if they are not worth the price exactly or the ledger does not hold them. */
-    static Optional<Reply> hold(Call call, RequestId id, RequestTerms terms, List<CoinId> coins) {
-        Ledger ledger = call.context().service(Ledger.class);
+    /** Puts the buyer's coins aside. Refuses unless they are worth the price exactly and the ledger holds them. */
+    static void hold(Invocation call, RequestId id, RequestTerms terms, List<CoinId> coins) {
+        Ledger ledger = call.service(Ledger.class);
         long worth = 0;
         for (CoinId coin : coins) {
-            worth = Math.addExact(worth, ledger.value(coin)); // the ledger's largest denomination leaves room
+            worth = Math.addExact(worth, ledger.value(coin)); // The ledger's largest denomination leaves room.
         }
-        if (worth != terms.price()) {
-            return Optional.of(Reply.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth));
+        call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
+        if (!coins.isEmpty()) {
+            LedgerStatus held = ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros());
+            call.require(held.isDone(), MarketStatus.PAYMENT_NOT_HELD, held.name());
         }
-        if (coins.isEmpty()) {
-            return Optional.empty();
-        }
-        LedgerStatus held = ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros());
-        return refusal(MarketStatus.PAYMENT_NOT_HELD, held);
     }
 
     /** Pays the provider. */
-    static Optional<Reply> release(Call call, RequestId id, RequestTerms terms) {
-        if (terms.price() == 0) {
-            return Optional.empty();
+    static void release(Invocation call, ServiceRequest request) {
+        if (request.terms().price() > 0) {
+            LedgerStatus released = call.service(Ledger.class).release(escrow(request.id()), call.ordered());
+            call.require(released.isDone(), MarketStatus.PAYMENT_NOT_RELEASED, released.name());
         }
-        LedgerStatus released = call.context().service(Ledger.class).release(escrow(id), call.command());
-        return refusal(MarketStatus.PAYMENT_NOT_RELEASED, released);
     }
 
     /** Gives the buyer their money back. */
-    static void refund(Call call, RequestId id, RequestTerms terms) {
-        if (terms.price() > 0) {
-            LedgerStatus refunded = call.context().service(Ledger.class).refund(escrow(id));
-            check(refunded.isDone(), "the price of %s does not come back: %s", id, refunded);
+    static void refund(Invocation call, ServiceRequest request) {
+        if (request.terms().price() > 0) {
+            LedgerStatus refunded = call.service(Ledger.class).refund(escrow(request.id()));
+            check(refunded.isDone(), "the price of %s does not come back: %s", request.id(), refunded);
         }
-    }
-
-    private static Optional<Reply> refusal(MarketStatus status, LedgerStatus why) {
-        return why.isDone() ? Optional.empty() : Optional.of(Reply.refused(status, why.name()));
     }
 }

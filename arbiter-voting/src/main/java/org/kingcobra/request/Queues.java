@@ -1,192 +1,131 @@
 package org.kingcobra.request;
 
-import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
-import java.util.NavigableSet;
 import java.util.Optional;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.request.Removal.Kind;
-import org.kingcobra.request.wire.ClaimState;
-import org.kingcobra.request.wire.Claimed;
-import org.kingcobra.request.wire.Enqueued;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.request.MarketCommands.Acknowledge;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.ClaimedItem;
+import org.kingcobra.request.MarketCommands.CreateQueue;
+import org.kingcobra.request.MarketCommands.DeleteQueue;
+import org.kingcobra.request.MarketCommands.Enqueue;
+import org.kingcobra.request.MarketCommands.EnqueuedItem;
 
 /**
- * Work queues (M-REQ-05): first in, first claimed. An item is in one place: ready, or leased to one client; it leaves when that one
- * acknowledges, and is ready again at its old place when the lease lapses.
+ * Work queues (M-REQ-05): first in, first claimed. An item is either ready or leased to one client. It leaves when that
+ * client acknowledges it, and returns to its old position when the lease ends.
  */
 final class Queues {
-    private final ReplicatedMap<String, WorkQueue> queues;
-    private final Places<String> places;
-    private final ReplicatedMap<NamedPosition, QueueItem> ready;
-    private final ReplicatedMap<NamedPosition, Lease> leases;
-    private final Agenda<NamedPosition> lapses;
-    private final Quotas claimsOfClients;
+    /** Items and bytes count both the ready and the claimed items. */
+    private record WorkQueue(int capacity, int items, int bytes, long nextNumber) {
+        int freeItems(ByteString body) {
+            return Math.min(capacity - items, (MarketLimits.QUEUE_BYTES - bytes) / MarketLimits.occupiedBytes(body));
+        }
 
-    Queues(StateSpace state) {
-        queues = state.map("queues", Codec.STRING, WorkQueue.CODEC);
-        ready = state.map("ready", NamedPosition.CODEC, QueueItem.CODEC);
-        leases = state.map("leases", NamedPosition.CODEC, Lease.CODEC);
-        lapses = new Agenda<>(state, "lapses", NamedPosition.CODEC);
-        places = new Places<>(
-                state,
+        WorkQueue with(ByteString body) {
+            return new WorkQueue(
+                    capacity, items + 1, bytes + MarketLimits.occupiedBytes(body), Math.addExact(nextNumber, 1));
+        }
+
+        WorkQueue without(ByteString body) {
+            return new WorkQueue(capacity, items - 1, bytes - MarketLimits.occupiedBytes(body), nextNumber);
+        }
+    }
+
+    private record ItemLease(QueueItem item, ClientId claimant, TimerId end) {}
+
+    private record ItemLeaseEnd(NamedPosition position) {}
+
+    private final LeasedMap<String, WorkQueue> queues;
+    private final ServiceMap<NamedPosition, QueueItem> ready;
+    private final ServiceMap<NamedPosition, ItemLease> claimed;
+    private final Quotas claims;
+
+    Queues(Definition service) {
+        ready = service.map("ready", NamedPosition.class, QueueItem.class);
+        claimed = service.map("claimed", NamedPosition.class, ItemLease.class);
+        claims = new Quotas(service, "claims-of-clients", MarketLimits.CLAIMS_PER_CLIENT);
+        queues = service.leasedMap(
                 "queues",
-                Codec.STRING,
-                MarketLimits.places(MarketLimits.QUEUES, MarketLimits.QUEUES_PER_CLIENT),
-                this::remove);
-        claimsOfClients = new Quotas(state, "claims-of-clients", MarketLimits.CLAIMS_PER_CLIENT);
+                String.class,
+                WorkQueue.class,
+                MarketLimits.leases(MarketLimits.QUEUES, MarketLimits.QUEUES_PER_CLIENT),
+                (queue, call) -> {
+                    removeItems(queue.key(), call);
+                    MarketEvents.removed(Removal.Kind.QUEUE, queue.key(), queue.owner(), call);
+                });
+        service.action(CreateQueue.class, this::create);
+        service.action(DeleteQueue.class, this::delete);
+        service.command(Enqueue.class, this::enqueue);
+        service.command(ClaimItem.class, this::claim);
+        service.action(Acknowledge.class, this::acknowledge);
+        service.timer(ItemLeaseEnd.class, (end, call) -> ready.put(end.position(), endLease(end.position(), call)));
     }
 
-    Reply create(Call call, String name, int capacity) {
-        if (queues.contains(name)) {
-            return Reply.refused(MarketStatus.QUEUE_ALREADY_EXISTS);
-        }
-        Optional<Reply> noPlace = places.take(call, name);
-        if (noPlace.isPresent()) {
-            return noPlace.get();
-        }
-        queues.put(name, WorkQueue.createdBy(call.client(), capacity));
-        return Reply.DONE;
+    private void create(CreateQueue command, Invocation call) {
+        call.require(!queues.contains(command.queue()), MarketStatus.QUEUE_ALREADY_EXISTS);
+        WorkQueue queue = new WorkQueue(command.capacityItems(), 0, 0, 1);
+        queues.open(command.queue(), queue, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
     }
 
-    /** With all that is in it. */
-    Reply delete(ClientId client, String name) {
-        if (!queues.contains(name)) {
-            return Reply.refused(MarketStatus.QUEUE_UNKNOWN);
-        }
-        if (!places.isOwnedBy(name, client)) {
-            return Reply.refused(MarketStatus.NOT_THE_OWNER);
-        }
-        places.remove(name);
-        return Reply.DONE;
+    private void delete(DeleteQueue command, Invocation call) {
+        call.require(queues.contains(command.queue()), MarketStatus.QUEUE_UNKNOWN);
+        call.require(queues.owner(command.queue()).equals(Optional.of(call.client())), MarketStatus.NOT_THE_OWNER);
+        queues.remove(command.queue());
+        removeItems(command.queue(), call);
     }
 
-    private Removal remove(String name) {
-        ImmutableList.copyOf(slots(leases, name))
-                .forEach(slot -> end(slot, leases.get(slot).orElseThrow()));
-        ImmutableList.copyOf(slots(ready, name)).forEach(ready::remove);
-        ClientId creator = queues.get(name).orElseThrow().creator();
-        queues.remove(name);
-        return new Removal(Kind.QUEUE, name, creator);
+    private void removeItems(String queue, Invocation call) {
+        claimed.withPrefix(queue).keys().forEach(position -> endLease(position, call));
+        ready.withPrefix(queue).clear();
     }
 
-    private static NavigableSet<NamedPosition> slots(ReplicatedMap<NamedPosition, ?> items, String name) {
-        return items.view()
-                .navigableKeySet()
-                .subSet(new NamedPosition(name, 1), true, new NamedPosition(name, Long.MAX_VALUE), true);
-    }
-
-    Reply enqueue(Call call, String name, ByteString body) {
-        Optional<WorkQueue> found = queues.get(name);
-        if (found.isEmpty()) {
-            return Reply.refused(MarketStatus.QUEUE_UNKNOWN);
-        }
-        WorkQueue queue = found.get();
-        if (queue.freeItems(body) == 0) {
-            return Reply.refused(MarketStatus.QUEUE_FULL);
-        }
+    private EnqueuedItem enqueue(Enqueue command, Invocation call) {
+        WorkQueue queue = queues.require(command.queue(), MarketStatus.QUEUE_UNKNOWN);
+        int freeItems = queue.freeItems(command.body());
+        call.require(freeItems > 0, MarketStatus.QUEUE_FULL);
         long number = queue.nextNumber();
-        WorkQueue longer = queue.oneMore(body);
-        ready.put(new NamedPosition(name, number), new QueueItem(number, call.client(), 0, body));
-        queues.put(name, longer);
-        places.use(call, name);
-        return Reply.done(Enqueued.newBuilder()
-                .setNumber(number)
-                .setFreeItems(longer.freeItems(body))
-                .build()
-                .toByteString());
+        ready.put(new NamedPosition(command.queue(), number), new QueueItem(number, call.client(), 0, command.body()));
+        queues.replace(command.queue(), queue.with(command.body()));
+        queues.use(command.queue(), call);
+        return new EnqueuedItem(number, freeItems - 1);
     }
 
-    Reply claim(Call call, String name, long leaseMicros) {
-        if (!call.timeIsKnown()) {
-            return Reply.refused(MarketStatus.AGREED_TIME_UNKNOWN);
-        }
-        if (!queues.contains(name)) {
-            return Reply.refused(MarketStatus.QUEUE_UNKNOWN);
-        }
-        Optional<NamedPosition> first = firstReady(name);
-        if (first.isEmpty()) {
-            return Reply.refused(MarketStatus.QUEUE_EMPTY);
-        }
-        if (!claimsOfClients.hasRoom(call.client(), 1)) {
-            return Reply.refused(MarketStatus.QUOTA_EXHAUSTED);
-        }
-        NamedPosition slot = first.get();
-        QueueItem item = ready.get(slot).orElseThrow().deliveredOnceMore();
-        Lease lease = new Lease(item, call.client(), Math.addExact(call.nowMicros(), leaseMicros));
-        ready.remove(slot);
-        leases.put(slot, lease);
-        lapses.add(lease.untilMicros(), slot);
-        claimsOfClients.take(call.client(), 1);
-        places.use(call, name);
-        return Reply.done(Claimed.newBuilder()
-                .setItem(item.toWire())
-                .setLeaseUntilMicros(lease.untilMicros())
-                .build()
-                .toByteString());
+    private ClaimedItem claim(ClaimItem command, Invocation call) {
+        call.require(call.nowMicros() > 0, MarketStatus.AGREED_TIME_UNKNOWN);
+        call.require(queues.contains(command.queue()), MarketStatus.QUEUE_UNKNOWN);
+        NamedPosition position = ready.withPrefix(command.queue())
+                .keys()
+                .findFirst()
+                .orElseThrow(() -> new RefusedException(MarketStatus.QUEUE_EMPTY));
+        claims.take(call.client(), MarketStatus.QUOTA_EXHAUSTED);
+        QueueItem item = ready.remove(position).orElseThrow().deliveredOnceMore();
+        TimerId end = call.afterMicros(command.leaseMicros(), new ItemLeaseEnd(position));
+        claimed.put(position, new ItemLease(item, call.client(), end));
+        queues.use(command.queue(), call);
+        return new ClaimedItem(item, end.dueMicros());
     }
 
-    private Optional<NamedPosition> firstReady(String name) {
-        return slots(ready, name).stream().findFirst();
+    private void acknowledge(Acknowledge command, Invocation call) {
+        WorkQueue queue = queues.require(command.queue(), MarketStatus.QUEUE_UNKNOWN);
+        NamedPosition position = new NamedPosition(command.queue(), command.number());
+        ItemLease lease = claimed.require(position, MarketStatus.ITEM_NOT_CLAIMED);
+        call.require(lease.claimant().equals(call.client()), MarketStatus.NOT_THE_CLAIMANT);
+        call.require(call.nowMicros() < lease.end().dueMicros(), MarketStatus.LEASE_LAPSED);
+        QueueItem item = endLease(position, call);
+        queues.replace(command.queue(), queue.without(item.body()));
     }
 
-    Reply acknowledge(Call call, String name, long number) {
-        Optional<WorkQueue> queue = queues.get(name);
-        if (queue.isEmpty()) {
-            return Reply.refused(MarketStatus.QUEUE_UNKNOWN);
-        }
-        NamedPosition slot = new NamedPosition(name, number);
-        Optional<Lease> lease = leases.get(slot);
-        if (lease.isEmpty()) {
-            return Reply.refused(MarketStatus.ITEM_NOT_CLAIMED);
-        }
-        if (!lease.get().claimant().equals(call.client())) {
-            return Reply.refused(MarketStatus.NOT_THE_CLAIMANT);
-        }
-        if (call.nowMicros() >= lease.get().untilMicros()) {
-            return Reply.refused(MarketStatus.LEASE_LAPSED);
-        }
-        end(slot, lease.get());
-        queues.put(name, queue.get().oneLess(lease.get().item().body()));
-        return Reply.DONE;
-    }
-
-    /** Makes ready again what was claimed and not acknowledged in time, a bounded number at a time. */
-    void returnLapsed(long nowMicros) {
-        for (int i = 0; i < MarketLimits.DUE_PER_ADVANCE; i++) {
-            Optional<NamedPosition> lapsed = lapses.soonestBy(nowMicros);
-            if (lapsed.isEmpty()) {
-                return;
-            }
-            Lease lease = leases.get(lapsed.get()).orElseThrow();
-            end(lapsed.get(), lease);
-            ready.put(lapsed.get(), lease.item());
-        }
-    }
-
-    void lapse(Call call) {
-        places.lapse(call);
-    }
-
-    private void end(NamedPosition slot, Lease lease) {
-        leases.remove(slot);
-        lapses.remove(lease.untilMicros(), slot);
-        claimsOfClients.giveBack(lease.claimant(), 1);
-    }
-
-    /** An item in somebody's hands until they acknowledge it or a moment of agreed time comes. */
-    record Lease(QueueItem item, ClientId claimant, long untilMicros) {
-        static final Codec<Lease> CODEC = Codec.message(
-                ClaimState.parser(),
-                lease -> ClaimState.newBuilder()
-                        .setItem(lease.item.toWire())
-                        .setClaimant(lease.claimant.key())
-                        .setLeaseUntilMicros(lease.untilMicros)
-                        .build(),
-                state -> new Lease(
-                        QueueItem.of(state.getItem()), new ClientId(state.getClaimant()), state.getLeaseUntilMicros()));
+    private QueueItem endLease(NamedPosition position, Invocation call) {
+        ItemLease lease = claimed.remove(position).orElseThrow();
+        call.cancel(lease.end());
+        claims.giveBack(lease.claimant());
+        return lease.item();
     }
 }

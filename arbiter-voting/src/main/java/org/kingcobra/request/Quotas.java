@@ -2,43 +2,39 @@ package org.kingcobra.request;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
 
-/** How much of something bounded each client has. */
+/** Counts something for each client, up to a limit. */
 final class Quotas {
-    private final ReplicatedMap<ClientId, Long> used;
-    private final long mostPerClient;
+    private final ServiceMap<ClientId, Integer> counts;
+    private final int limit;
 
-    Quotas(StateSpace state, String collection, long mostPerClient) {
-        this.used = state.map(collection, Codec.CLIENT, Codec.LONG);
-        this.mostPerClient = mostPerClient;
+    Quotas(Definition service, String name, int limit) {
+        this.counts = service.map(name, ClientId.class, Integer.class);
+        this.limit = limit;
     }
 
-    long usedBy(ClientId client) {
-        return used.getOrDefault(client, 0L);
+    int usedBy(ClientId client) {
+        return counts.getOrDefault(client, 0);
     }
 
-    boolean hasRoom(ClientId client, long amount) {
-        return amount <= mostPerClient - usedBy(client);
+    /** Counts one more, or refuses for this reason. */
+    void take(ClientId client, MarketStatus exhausted) {
+        int used = usedBy(client);
+        RefusedException.unless(used < limit, exhausted);
+        counts.put(client, used + 1);
     }
 
-    void take(ClientId client, long amount) {
-        check(hasRoom(client, amount), "%s takes %s beyond her quota", client, amount);
-        if (amount > 0) {
-            used.put(client, usedBy(client) + amount);
-        }
-    }
-
-    void giveBack(ClientId client, long amount) {
-        long left = usedBy(client) - amount;
-        check(left >= 0, "%s gives back %s more than she took", client, -left);
+    void giveBack(ClientId client) {
+        int left = usedBy(client) - 1;
+        check(left >= 0, "%s gives back more than it took", client);
         if (left == 0) {
-            used.remove(client);
+            counts.remove(client);
         } else {
-            used.put(client, left);
+            counts.put(client, left);
         }
     }
 }

@@ -1,152 +1,127 @@
 package org.kingcobra.request;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Ordered.Origin;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.state.WorkMeter;
-import org.kingcobra.request.Removal.Kind;
-import org.kingcobra.request.wire.OfferList;
-import org.kingcobra.request.wire.OfferState;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.ListOffers;
+import org.kingcobra.request.MarketCommands.LookUpType;
+import org.kingcobra.request.MarketCommands.OfferPage;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
 
-/** Which kinds of service there are, and who offers which (M-REQ-03, M-REQ-07). */
+/** The request types and their offers (M-REQ-03, M-REQ-07). */
 final class Registry {
-    /** What it costs to look at one offer. */
-    private static final int OFFER_STEPS = 32;
+    private record OfferKey(TypeId type, ClientId provider) {}
 
-    private final ReplicatedMap<TypeId, RequestType> types;
-    private final Places<TypeId> placesOfTypes;
-    private final ReplicatedMap<OfferKey, Quoted> offers;
-    private final Places<OfferKey> placesOfOffers;
-    private final WorkMeter work;
-
-    /**
-     * An offer as it is kept.
-     *
-     * @param typeName of the type that was meant: an offer is void once its type's number means something else
-     */
-    private record Quoted(ServiceOffer offer, String typeName) {
-        static final Codec<Quoted> CODEC = Codec.message(
-                OfferState.parser(),
-                quoted -> OfferState.newBuilder()
-                        .setOffer(quoted.offer.toWire())
-                        .setTypeName(quoted.typeName)
-                        .build(),
-                state -> new Quoted(ServiceOffer.of(state.getOffer()), state.getTypeName()));
+    /** An offer with the type that it meant. It is void while the type's number has another name or schema. */
+    private record StoredOffer(ServiceOffer offer, String typeName, Optional<Digest> schema) {
+        boolean isOf(RequestType type) {
+            return typeName.equals(type.name()) && schema.equals(type.schema());
+        }
     }
 
-    Registry(StateSpace state) {
-        work = state.work();
-        types = state.map("types", TypeId.CODEC, RequestType.CODEC);
-        placesOfTypes = new Places<>(
-                state,
-                "types",
-                TypeId.CODEC,
-                MarketLimits.places(MarketLimits.TYPES, MarketLimits.TYPES_PER_CLIENT),
-                this::removeType);
-        offers = state.map("offers", OfferKey.CODEC, Quoted.CODEC);
-        placesOfOffers = new Places<>(
-                state,
+    private final LeasedMap<TypeId, RequestType> types;
+    private final LeasedMap<OfferKey, StoredOffer> offers;
+    private final EnvelopeDigests envelopes = new EnvelopeDigests();
+
+    Registry(Definition service) {
+        offers = service.leasedMap(
                 "offers",
-                OfferKey.CODEC,
-                MarketLimits.places(MarketLimits.OFFERS, MarketLimits.OFFERS_PER_CLIENT),
-                this::removeOffer);
+                OfferKey.class,
+                StoredOffer.class,
+                MarketLimits.leases(MarketLimits.OFFERS, MarketLimits.OFFERS_PER_CLIENT),
+                (offer, call) -> MarketEvents.removed(
+                        Removal.Kind.OFFER, offer.key().type().number(), offer.owner(), call));
+        types = service.leasedMap(
+                "types",
+                TypeId.class,
+                RequestType.class,
+                MarketLimits.leases(MarketLimits.TYPES, MarketLimits.TYPES_PER_CLIENT),
+                (type, call) ->
+                        MarketEvents.removed(Removal.Kind.TYPE, type.key().number(), type.owner(), call));
+        service.action(DefineType.class, this::define);
+        service.action(DeleteType.class, this::delete);
+        service.action(RegisterOffer.class, this::register);
+        service.action(WithdrawOffer.class, this::withdraw);
+        service.query(LookUpType.class, query -> types.require(query.type(), MarketStatus.TYPE_UNKNOWN));
+        service.query(ListOffers.class, this::list);
     }
 
-    Reply define(Call call, TypeId type, String name) {
-        if (types.contains(type)) {
-            return Reply.refused(MarketStatus.TYPE_ALREADY_DEFINED);
-        }
-        Optional<Reply> noPlace = placesOfTypes.take(call, type);
-        if (noPlace.isPresent()) {
-            return noPlace.get();
-        }
-        types.put(type, new RequestType(name, call.client()));
-        return Reply.DONE;
+    private void define(DefineType command, Invocation call) {
+        call.require(!types.contains(command.type()), MarketStatus.TYPE_ALREADY_DEFINED);
+        RequestType type = new RequestType(command.name(), call.client(), command.schema());
+        types.open(command.type(), type, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
     }
 
-    Reply delete(Call call, TypeId type) {
-        if (!types.contains(type)) {
-            return Reply.refused(MarketStatus.TYPE_UNKNOWN);
-        }
-        if (!placesOfTypes.isOwnedBy(type, call.client())) {
-            return Reply.refused(MarketStatus.NOT_THE_OWNER);
-        }
-        if (offersOf(type).findFirst().isPresent()) {
-            return Reply.refused(MarketStatus.TYPE_IS_OFFERED);
-        }
-        placesOfTypes.remove(type);
-        return Reply.DONE;
+    private void delete(DeleteType command, Invocation call) {
+        RequestType type = types.require(command.type(), MarketStatus.TYPE_UNKNOWN);
+        call.require(type.definer().equals(call.client()), MarketStatus.NOT_THE_OWNER);
+        call.require(offersOf(command.type()).findFirst().isEmpty(), MarketStatus.TYPE_IS_OFFERED);
+        types.remove(command.type());
     }
 
-    private Removal removeType(TypeId type) {
-        ClientId definer = types.get(type).orElseThrow().definer();
-        types.remove(type);
-        return new Removal(Kind.TYPE, Integer.toString(type.number()), definer);
-    }
-
-    /** A second registration is a new quote; requests already published keep the price they were agreed at. */
-    Reply register(Call call, ServiceOffer offer) {
-        OfferKey key = new OfferKey(offer.type(), offer.provider());
-        Optional<RequestType> type = types.get(offer.type());
-        if (type.isEmpty()) {
-            return Reply.refused(MarketStatus.TYPE_UNKNOWN);
+    private void register(RegisterOffer command, Invocation call) {
+        RequestType type = requireType(command.type(), command.schema());
+        ServiceOffer offer = new ServiceOffer(
+                command.type(),
+                call.client(),
+                command.name(),
+                command.price(),
+                command.timeFrameMicros(),
+                call.ordered().sequence(),
+                envelopes.digest(call.ordered().origin()));
+        OfferKey key = new OfferKey(command.type(), call.client());
+        StoredOffer stored = new StoredOffer(offer, type.name(), type.schema());
+        if (offers.contains(key)) {
+            offers.replace(key, stored);
+        } else {
+            offers.open(key, stored, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
         }
-        Optional<Reply> noPlace = placesOfOffers.isTaken(key) ? Optional.empty() : placesOfOffers.take(call, key);
-        if (noPlace.isPresent()) {
-            return noPlace.get();
-        }
-        offers.put(key, new Quoted(offer, type.get().name()));
-        use(call, key);
-        return Reply.DONE;
+        use(offer, call);
     }
 
-    /** An offer that is asked for does not lapse, nor does its type. */
-    void use(Call call, OfferKey offer) {
-        placesOfOffers.use(call, offer);
-        placesOfTypes.use(call, offer.type());
+    private void withdraw(WithdrawOffer command, Invocation call) {
+        call.require(
+                offers.remove(new OfferKey(command.type(), call.client())).isPresent(),
+                types.contains(command.type()) ? MarketStatus.NOT_OFFERED : MarketStatus.TYPE_UNKNOWN);
     }
 
-    /** Requests already published are still to be replied to. */
-    Reply deregister(TypeId type, ClientId provider) {
-        OfferKey key = new OfferKey(type, provider);
-        if (!placesOfOffers.isTaken(key)) {
-            return Reply.refused(types.contains(type) ? MarketStatus.NOT_OFFERED : MarketStatus.TYPE_UNKNOWN);
-        }
-        placesOfOffers.remove(key);
-        return Reply.DONE;
+    private OfferPage list(ListOffers query) {
+        TypeId type = query.type();
+        MapRange<OfferKey, StoredOffer> range = query.afterProvider()
+                .map(provider -> offers.all().after(new OfferKey(type, provider)))
+                .orElse(offers.all());
+        List<ServiceOffer> found =
+                offersIn(range, type).limit(MarketLimits.LISTED_OFFERS + 1).toList();
+        int listed = Math.min(found.size(), MarketLimits.LISTED_OFFERS);
+        return new OfferPage(found.subList(0, listed), /* hasMore= */ found.size() > listed);
     }
 
-    private Removal removeOffer(OfferKey key) {
-        offers.remove(key);
-        return new Removal(Kind.OFFER, Integer.toString(key.type().number()), key.provider());
+    /** Refuses unless the type is defined with this schema. */
+    RequestType requireType(TypeId id, Optional<Digest> schema) {
+        RequestType type = types.require(id, MarketStatus.TYPE_UNKNOWN);
+        RefusedException.unless(
+                type.schema().equals(schema),
+                MarketStatus.SCHEMA_MISMATCH,
+                "use the records with which " + type.name() + " was defined, or another type number");
+        return type;
     }
 
-    /** One page of the offers of a type, by provider, from one on. */
-    Reply list(TypeId type, ClientId fromProvider) {
-        if (!types.contains(type)) {
-            return Reply.refused(MarketStatus.TYPE_UNKNOWN);
-        }
-        List<ServiceOffer> page = offersFrom(new OfferKey(type, fromProvider))
-                .limit(MarketLimits.LISTED_OFFERS + 1)
-                .toList();
-        OfferList.Builder list = OfferList.newBuilder();
-        page.stream()
-                .limit(MarketLimits.LISTED_OFFERS)
-                .map(ServiceOffer::toWire)
-                .forEach(list::addOffers);
-        if (page.size() > MarketLimits.LISTED_OFFERS) {
-            list.setNextProvider(page.get(MarketLimits.LISTED_OFFERS).provider().key());
-        }
-        return Reply.done(list.build().toByteString());
-    }
-
-    boolean knows(TypeId type) {
-        return types.contains(type);
+    /** Keeps an offer and its type from lapsing. */
+    void use(ServiceOffer offer, Invocation call) {
+        offers.use(new OfferKey(offer.type(), offer.provider()), call);
+        types.use(offer.type(), call);
     }
 
     Optional<RequestType> type(TypeId type) {
@@ -154,35 +129,35 @@ final class Registry {
     }
 
     Optional<ServiceOffer> offer(TypeId type, ClientId provider) {
-        return quoted(type, provider).map(Quoted::offer);
-    }
-
-    private Optional<Quoted> quoted(TypeId type, ClientId provider) {
         return offers.get(new OfferKey(type, provider))
-                .filter(quoted -> types.get(type)
-                        .filter(meant -> meant.name().equals(quoted.typeName))
-                        .isPresent());
+                .filter(stored -> types.get(type).filter(stored::isOf).isPresent())
+                .map(StoredOffer::offer);
     }
 
+    /** The valid offers of a type, by provider. Refuses if the type is unknown. */
     Stream<ServiceOffer> offersOf(TypeId type) {
-        return offersFrom(OfferKey.least(type));
+        return offersIn(offers.all(), type);
     }
 
-    /** Valid offers of one type, by provider. */
-    private Stream<ServiceOffer> offersFrom(OfferKey first) {
-        String meaning = types.get(first.type()).map(RequestType::name).orElse("");
-        return offers.view().tailMap(first, true).values().stream()
-                .takeWhile(quoted -> {
-                    work.spend(OFFER_STEPS);
-                    return quoted.offer.type().equals(first.type());
-                })
-                .filter(quoted -> quoted.typeName.equals(meaning))
-                .map(Quoted::offer);
+    private Stream<ServiceOffer> offersIn(MapRange<OfferKey, StoredOffer> range, TypeId id) {
+        RequestType type = types.require(id, MarketStatus.TYPE_UNKNOWN);
+        return range.withPrefix(id).values().filter(stored -> stored.isOf(type)).map(StoredOffer::offer);
     }
 
-    /** Removes some of what nobody has offered or asked for in a long time. */
-    void lapse(Call call) {
-        placesOfOffers.lapse(call);
-        placesOfTypes.lapse(call);
+    /**
+     * Hashes an envelope once for all its operations. Hashing it for each would take quadratic time. This cache is no
+     * state, because its answer follows from the bytes alone.
+     */
+    static final class EnvelopeDigests {
+        private ByteString envelope = ByteString.EMPTY;
+        private Digest digest = Digest.of(ByteString.EMPTY);
+
+        Digest digest(Origin origin) {
+            if (!envelope.equals(origin.envelope())) { // The operations of one envelope share the object.
+                digest = Digest.of(origin.envelope());
+                envelope = origin.envelope();
+            }
+            return digest;
+        }
     }
 }

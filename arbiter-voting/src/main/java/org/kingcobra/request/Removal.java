@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param name of a topic, a queue or a subscription's topic; the number of a type or a suggestion; an offer's type
  */
 public record Removal(Kind kind, String name, ClientId owner) {
-    /** What was removed. */
+    /** The kind of thing that was removed. */
     public enum Kind {
         TYPE,
         OFFER,
@@ -17,17 +17,5 @@ public record Removal(Kind kind, String name, ClientId owner) {
         SUBSCRIPTION,
         QUEUE,
         SUGGESTION
-    }
-
-    static Removal of(org.kingcobra.request.wire.Removal wire) {
-        return new Removal(Kind.valueOf(wire.getKind()), wire.getName(), new ClientId(wire.getOwner()));
-    }
-
-    org.kingcobra.request.wire.Removal toWire() {
-        return org.kingcobra.request.wire.Removal.newBuilder()
-                .setKind(kind.name())
-                .setName(name)
-                .setOwner(owner.key())
-                .build();
     }
 }

@@ -1,143 +1,82 @@
 package org.kingcobra.request;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.util.Optional;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.request.wire.Number;
-import org.kingcobra.request.wire.WindowState;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
 
-/** Problem reports (M-REQ-08): checked for form, counted, and passed on to the service that judges. */
+/** Checks and counts problem reports (M-REQ-08), and passes them to the service that judges. */
 final class Reports {
+    /** The reports that a complainant has made in the window that this timer ends. */
+    private record ReportWindow(int reports, TimerId end) {}
+
+    private record ReportWindowEnd(ClientId complainant) {}
+
     private final RequestBook book;
-    private final ReplicatedCell<Long> reported;
-    private final ReplicatedMap<ClientId, ReportWindow> windows;
-    private final Agenda<ClientId> ends;
+    private final ServiceMap<ClientId, ReportWindow> windows;
+    private final ServiceMap<TimerId, ClientId> windowsByEnd;
 
-    Reports(StateSpace state, RequestBook book) {
+    Reports(Definition service, RequestBook book) {
         this.book = book;
-        reported = state.cell("reports", Codec.LONG, 0L);
-        windows = state.map("report-windows", Codec.CLIENT, ReportWindow.CODEC);
-        ends = new Agenda<>(state, "report-window-ends", Codec.CLIENT);
+        windows = service.map("report-windows", ClientId.class, ReportWindow.class);
+        windowsByEnd = service.map("report-window-ends", TimerId.class, ClientId.class);
+        service.command(Complaint.class, this::report);
+        service.timer(ReportWindowEnd.class, (end, call) -> endWindow(end.complainant(), call));
     }
 
-    Reply report(Call call, Complaint complaint) {
-        Optional<MarketStatus> refusal = refusal(call.client(), complaint);
-        if (refusal.isPresent()) {
-            return Reply.refused(refusal.get());
-        }
-        Optional<ReportWindow> known = windows.get(call.client());
-        ReportWindow window = known.orElse(ReportWindow.from(call.nowMicros())).at(call.nowMicros());
-        if (!window.hasRoom()) {
-            return Reply.refused(MarketStatus.QUOTA_EXHAUSTED);
-        }
-        known.ifPresent(old -> ends.remove(old.endMicros(), call.client()));
-        windows.put(call.client(), window.oneMore());
-        ends.add(window.endMicros(), call.client());
-        if (windows.size() > MarketLimits.REPORT_WINDOWS) {
-            ends.first()
-                    .ifPresent(this::forget); // who pays for keys with commands may report more often, and locks out
-            // nobody
-        }
-        complaint.request().flatMap(book::get).ifPresent(request -> {
-            boolean byBuyer = request.buyer().equals(call.client());
-            book.told(request.told(request.grievances().withReport(byBuyer, request.isOpen())));
-        });
-        ReportId id = new ReportId(reported.get() + 1);
-        reported.set(id.number());
-        call.context()
-                .emit(new ProblemReported(
-                        id, call.client(), complaint.accused(), complaint.request(), complaint.evidence()));
-        return Reply.done(Number.newBuilder().setNumber(id.number()).build().toByteString());
+    private ReportId report(Complaint complaint, Invocation call) {
+        Optional<ServiceRequest> request = complaint.request().map(book::require);
+        call.require(!complaint.accused().equals(call.client()), MarketStatus.ACCUSES_HERSELF);
+        request.ifPresent(disputed -> markReported(disputed, complaint.accused(), call));
+        count(call);
+        ReportId id = new ReportId(call.nextId());
+        call.emit(
+                new ProblemReported(id, call.client(), complaint.accused(), complaint.request(), complaint.evidence()));
+        return id;
     }
 
-    /** Lets a complainant report a request again; nothing to do if it is forgotten. */
+    private void markReported(ServiceRequest request, ClientId accused, Invocation call) {
+        boolean byBuyer = call.client().equals(request.buyer()) && accused.equals(request.provider());
+        boolean byProvider = call.client().equals(request.provider()) && accused.equals(request.buyer());
+        call.require(byBuyer || byProvider, MarketStatus.NOT_THE_PARTIES);
+        Grievances before = request.grievances();
+        call.require(
+                !(byBuyer ? before.reportedByBuyer() : before.reportedByProvider()), MarketStatus.ALREADY_REPORTED);
+        book.setGrievances(request.id(), before.withReport(byBuyer, request.isOpen()));
+    }
+
+    /** Lets a complainant report a request again. Nothing happens if the request is forgotten. */
     void reopen(RequestId id, ClientId complainant) {
-        book.get(id).ifPresent(request -> {
-            boolean byBuyer = request.buyer().equals(complainant);
-            book.told(request.told(request.grievances().withoutReport(byBuyer)));
+        book.get(id)
+                .ifPresent(request -> book.setGrievances(
+                        id, request.grievances().withoutReport(request.buyer().equals(complainant))));
+    }
+
+    private void count(Invocation call) {
+        ReportWindow window = windows.get(call.client())
+                .filter(known -> call.nowMicros() < known.end().dueMicros())
+                .orElseGet(() -> beginWindow(call));
+        call.require(window.reports() < MarketLimits.REPORTS_PER_WINDOW, MarketStatus.QUOTA_EXHAUSTED);
+        windows.put(call.client(), new ReportWindow(window.reports() + 1, window.end()));
+    }
+
+    /** If the table is full, its oldest window ends early. A crowd of keys can thus report more often, but locks out nobody. */
+    private ReportWindow beginWindow(Invocation call) {
+        endWindow(call.client(), call);
+        if (windows.size() >= MarketLimits.REPORT_WINDOWS) {
+            endWindow(windowsByEnd.first().orElseThrow().getValue(), call);
+        }
+        TimerId end = call.afterMicros(MarketLimits.REPORT_WINDOW_MICROS, new ReportWindowEnd(call.client()));
+        windowsByEnd.put(end, call.client());
+        return new ReportWindow(0, end);
+    }
+
+    private void endWindow(ClientId complainant, Invocation call) {
+        windows.remove(complainant).ifPresent(window -> {
+            windowsByEnd.remove(window.end());
+            call.cancel(window.end());
         });
-    }
-
-    /** Forgets windows that have ended, a bounded number at a time. */
-    void forgetEnded(long nowMicros) {
-        for (int i = 0; i < MarketLimits.DUE_PER_ADVANCE; i++) {
-            Optional<Due<ClientId>> ended = ends.first().filter(due -> due.atMicros() <= nowMicros);
-            if (ended.isEmpty()) {
-                return;
-            }
-            forget(ended.get());
-        }
-    }
-
-    private void forget(Due<ClientId> window) {
-        ends.remove(window.atMicros(), window.subject());
-        windows.remove(window.subject());
-    }
-
-    private Optional<MarketStatus> refusal(ClientId complainant, Complaint complaint) {
-        if (complaint.request().isEmpty()) {
-            return Optional.of(MarketStatus.ACCUSES_HERSELF)
-                    .filter(status -> complaint.accused().equals(complainant));
-        }
-        Optional<ServiceRequest> request = book.get(complaint.request().get());
-        if (request.isEmpty()) {
-            return Optional.of(MarketStatus.REQUEST_UNKNOWN);
-        }
-        if (complaint.accused().equals(complainant)) {
-            return Optional.of(MarketStatus.ACCUSES_HERSELF);
-        }
-        if (!isBetween(request.get(), complainant, complaint.accused())) {
-            return Optional.of(MarketStatus.NOT_THE_PARTIES);
-        }
-        boolean again = complainant.equals(request.get().buyer())
-                ? request.get().grievances().reportedByBuyer()
-                : request.get().grievances().reportedByProvider();
-        return again ? Optional.of(MarketStatus.ALREADY_REPORTED) : Optional.empty();
-    }
-
-    private static boolean isBetween(ServiceRequest request, ClientId one, ClientId other) {
-        return (one.equals(request.buyer()) && other.equals(request.provider()))
-                || (one.equals(request.provider()) && other.equals(request.buyer()));
-    }
-
-    /** How many problems one complainant reported since the window began. */
-    record ReportWindow(long startMicros, int count) {
-        static final Codec<ReportWindow> CODEC = Codec.message(
-                WindowState.parser(),
-                window -> WindowState.newBuilder()
-                        .setStartMicros(window.startMicros)
-                        .setCount(window.count)
-                        .build(),
-                state -> new ReportWindow(state.getStartMicros(), state.getCount()));
-
-        ReportWindow {
-            checkArgument(startMicros >= 0 && count >= 0, "expected a window of at least 0");
-        }
-
-        static ReportWindow from(long nowMicros) {
-            return new ReportWindow(nowMicros, 0);
-        }
-
-        ReportWindow at(long nowMicros) {
-            return nowMicros >= endMicros() ? from(nowMicros) : this;
-        }
-
-        long endMicros() {
-            return Math.addExact(startMicros, MarketLimits.REPORT_WINDOW_MICROS);
-        }
-
-        boolean hasRoom() {
-            return count < MarketLimits.REPORTS_PER_WINDOW;
-        }
-
-        ReportWindow oneMore() {
-            return new ReportWindow(startMicros, count + 1);
-        }
     }
 }

@@ -1,198 +1,160 @@
 package org.kingcobra.request;
 
-import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
+import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.request.wire.MessageStamp;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
 
 /**
- * All requests that are remembered. The open ones are on the agenda of deadlines, the closed ones on that of forgetting. Where there is no
- * more room, money counts: an open request makes room for one of a higher price, and a closed one is remembered a day longer for each
- * doubling of its price. So requests that cost nothing crowd out each other and nobody else's.
+ * All requests that are open or remembered. When the book is full, money counts. An open request makes room for one of a
+ * higher price, and a closed one ranks a day younger for each doubling of its price. So free requests displace only each other.
  */
 final class RequestBook {
-    private final ReplicatedMap<RequestId, ServiceRequest> requests;
-    private final Agenda<RequestId> deadlines;
-    /** By price, then by time of publication. */
-    private final Agenda<Due<RequestId>> cheapest;
+    /** @param timer the deadline of an open request, or the end of a closed one's retention */
+    private record StoredRequest(ServiceRequest request, TimerId timer) {}
 
-    private final Agenda<RequestId> closed;
-    /** By the time of their end, later by a day for each doubling of the price. */
-    private final Agenda<RequestId> leastWorth;
+    private record OpenByPrice(long price, long publishedAtMicros, RequestId request) {
+        static OpenByPrice of(ServiceRequest open) {
+            return new OpenByPrice(open.terms().price(), open.terms().publishedAtMicros(), open.id());
+        }
+    }
 
+    private record OpenByProvider(ClientId provider, TypeId type, RequestId request) {
+        static OpenByProvider of(ServiceRequest open) {
+            return new OpenByProvider(open.provider(), open.terms().type(), open.id());
+        }
+    }
+
+    private record ClosedByRank(long rankMicros, RequestId request) {
+        static ClosedByRank of(ServiceRequest closed) {
+            int doublings = Long.SIZE - Long.numberOfLeadingZeros(closed.terms().price());
+            return new ClosedByRank(
+                    Math.addExact(closed.settlement().atMicros(), doublings * MarketLimits.DAY_MICROS), closed.id());
+        }
+    }
+
+    private record RetentionEnd(RequestId request) {}
+
+    private final ServiceMap<RequestId, StoredRequest> requests;
+    private final ServiceMap<OpenByPrice, Done> openByPrice;
+    private final ServiceMap<OpenByProvider, Done> openByProvider;
+    private final ServiceMap<ClosedByRank, Done> closedByRank;
     private final Quotas openOfBuyers;
     private final Quotas openOfProviders;
-    private final Floors floors;
 
-    RequestBook(StateSpace state) {
-        requests = state.map("requests", RequestId.CODEC, ServiceRequest.CODEC);
-        deadlines = new Agenda<>(state, "deadlines", RequestId.CODEC);
-        cheapest = new Agenda<>(state, "cheapest", Due.codec(RequestId.CODEC));
-        closed = new Agenda<>(state, "closed", RequestId.CODEC);
-        leastWorth = new Agenda<>(state, "least-worth", RequestId.CODEC);
-        openOfBuyers = new Quotas(state, "open-of-buyers", MarketLimits.OPEN_REQUESTS_PER_BUYER);
-        openOfProviders = new Quotas(state, "open-of-providers", MarketLimits.OPEN_REQUESTS_PER_PROVIDER);
-        floors = new Floors(state);
+    /**
+     * The highest forgotten message id among the buyers' nodes that hash to one number. No id up to it is new any more, so an id
+     * acts once, for ever, in bounded state. A node that finds its unused ids below the floor begins a new boot ({@link MessageIds}).
+     */
+    private final ServiceMap<Integer, MessageId> floors;
+
+    RequestBook(Definition service) {
+        requests = service.map("requests", RequestId.class, StoredRequest.class);
+        openByPrice = service.map("open-by-price", OpenByPrice.class, Done.class);
+        openByProvider = service.map("open-by-provider", OpenByProvider.class, Done.class);
+        closedByRank = service.map("closed-by-rank", ClosedByRank.class, Done.class);
+        openOfBuyers = new Quotas(service, "open-of-buyers", MarketLimits.OPEN_REQUESTS_PER_BUYER);
+        openOfProviders = new Quotas(service, "open-of-providers", MarketLimits.OPEN_REQUESTS_PER_PROVIDER);
+        floors = service.map("floors", Integer.class, MessageId.class);
+        service.timer(RetentionEnd.class, (end, call) -> forget(end.request(), call));
     }
 
     Optional<ServiceRequest> get(RequestId id) {
-        return requests.get(id);
+        return requests.get(id).map(StoredRequest::request);
     }
 
-    /** The highest id that is forgotten where this one belongs. */
-    MessageFloor floor(RequestId id) {
-        return floors.of(id);
+    ServiceRequest require(RequestId id) {
+        return requests.require(id, MarketStatus.REQUEST_UNKNOWN).request();
     }
 
-    boolean buyerHasRoom(ClientId buyer) {
-        return openOfBuyers.hasRoom(buyer, 1);
-    }
-
-    boolean providerHasRoom(ClientId provider) {
-        return openOfProviders.hasRoom(provider, 1);
-    }
-
-    long openOf(ClientId provider) {
+    int countOpenAt(ClientId provider) {
         return openOfProviders.usedBy(provider);
     }
 
-    boolean isFull() {
-        return deadlines.size() >= MarketLimits.OPEN_REQUESTS;
+    List<RequestId> openAt(ClientId provider, TypeId type) {
+        return openByProvider
+                .withPrefix(provider, type)
+                .keys()
+                .map(OpenByProvider::request)
+                .toList();
     }
 
-    /** The open request that makes room for one of this price: a cheaper one, or one as cheap that was open for long. */
-    Optional<RequestId> yieldingTo(long price, long nowMicros) {
-        return cheapest.first()
-                .filter(due -> due.atMicros() < price
-                        || (due.atMicros() == price
-                                && due.subject().atMicros() <= nowMicros - MarketLimits.OPEN_REQUEST_GRACE_MICROS))
-                .map(due -> due.subject().subject());
+    /** Adds an open request, or refuses for lack of room. Returns the request that the caller must end to make room. */
+    Optional<RequestId> open(ServiceRequest request, TimerId deadline) {
+        openOfProviders.take(request.provider(), MarketStatus.PROVIDER_BUSY);
+        openOfBuyers.take(request.buyer(), MarketStatus.QUOTA_EXHAUSTED);
+        OpenByPrice rank = OpenByPrice.of(request);
+        Optional<RequestId> displaced =
+                openByPrice.size() < MarketLimits.OPEN_REQUESTS ? Optional.empty() : Optional.of(yieldingTo(rank));
+        requests.put(request.id(), new StoredRequest(request, deadline));
+        openByPrice.put(rank, Done.DONE);
+        openByProvider.put(OpenByProvider.of(request), Done.DONE);
+        return displaced;
     }
 
-    void open(ServiceRequest request) {
-        check(!requests.contains(request.id()), "%s is published twice", request.id());
-        check(request.isOpen(), "%s begins as %s", request.id(), request.state());
-        requests.put(request.id(), request);
-        deadlines.add(request.terms().deadlineMicros(), request.id());
-        cheapest.add(request.terms().price(), published(request));
-        openOfBuyers.take(request.buyer(), 1);
-        openOfProviders.take(request.provider(), 1);
+    /** The cheapest request yields to a dearer one, and after its grace period to one of the same price. */
+    private RequestId yieldingTo(OpenByPrice newcomer) {
+        OpenByPrice cheapest = openByPrice.first().orElseThrow().getKey();
+        boolean isOld =
+                newcomer.publishedAtMicros - cheapest.publishedAtMicros >= MarketLimits.OPEN_REQUEST_GRACE_MICROS;
+        RefusedException.unless(
+                cheapest.price < newcomer.price || (cheapest.price == newcomer.price && isOld),
+                MarketStatus.MARKET_FULL);
+        return cheapest.request;
     }
 
-    ServiceRequest close(ServiceRequest request, Settlement end) {
-        check(request.isOpen(), "%s ends twice, it is %s", request.id(), request.state());
-        check(end.state() != RequestState.OPEN, "%s ends as open", request.id());
-        ServiceRequest ended = request.ended(end);
-        requests.put(ended.id(), ended);
-        deadlines.remove(request.terms().deadlineMicros(), request.id());
-        cheapest.remove(request.terms().price(), published(request));
-        openOfBuyers.giveBack(request.buyer(), 1);
-        openOfProviders.giveBack(request.provider(), 1);
-        closed.add(end.atMicros(), request.id());
-        leastWorth.add(worth(ended), request.id());
-        if (closed.size() > MarketLimits.CLOSED_REQUESTS) {
-            leastWorth.first().map(Due::subject).ifPresent(this::forget);
+    ServiceRequest close(RequestId id, Settlement end, Invocation call) {
+        StoredRequest stored = requests.get(id).orElseThrow();
+        ServiceRequest open = stored.request();
+        check(open.isOpen(), "%s ends twice, it is %s", id, open.state());
+        call.cancel(stored.timer());
+        openByPrice.remove(OpenByPrice.of(open));
+        openByProvider.remove(OpenByProvider.of(open));
+        openOfBuyers.giveBack(open.buyer());
+        openOfProviders.giveBack(open.provider());
+        ServiceRequest closed = open.ended(end);
+        TimerId retention = call.afterMicros(MarketLimits.CLOSED_REQUEST_MICROS, new RetentionEnd(id));
+        requests.put(id, new StoredRequest(closed, retention));
+        closedByRank.put(ClosedByRank.of(closed), Done.DONE);
+        if (closedByRank.size() > MarketLimits.CLOSED_REQUESTS) {
+            forget(closedByRank.first().orElseThrow().getKey().request(), call);
         }
-        return ended;
+        return closed;
     }
 
-    private static Due<RequestId> published(ServiceRequest request) {
-        return new Due<>(request.terms().publishedAtMicros(), request.id());
+    void setGrievances(RequestId id, Grievances grievances) {
+        StoredRequest stored = requests.get(id).orElseThrow();
+        requests.put(id, new StoredRequest(stored.request().with(grievances), stored.timer()));
     }
 
-    private static long worth(ServiceRequest ended) {
-        int doublings = Long.SIZE - Long.numberOfLeadingZeros(ended.terms().price());
-        return Math.addExact(ended.settlement().atMicros(), doublings * MarketLimits.DAY_MICROS);
-    }
-
-    void told(ServiceRequest request) {
-        check(requests.contains(request.id()), "%s is not in the book", request.id());
-        requests.put(request.id(), request);
-    }
-
-    Optional<RequestId> overdue(long nowMicros) {
-        return deadlines.soonestBy(nowMicros);
-    }
-
-    /** Forgets some of what was closed long ago. */
-    void forgetOld(long nowMicros) {
-        long before = nowMicros - MarketLimits.CLOSED_REQUEST_MICROS;
-        for (int i = 0; i < MarketLimits.DUE_PER_ADVANCE; i++) {
-            Optional<RequestId> old = closed.soonestBy(before);
-            if (old.isEmpty()) {
-                return;
-            }
-            forget(old.get());
+    private void forget(RequestId id, Invocation call) {
+        StoredRequest stored = requests.remove(id).orElseThrow();
+        check(!stored.request().isOpen(), "%s is forgotten while it is open", id);
+        call.cancel(stored.timer());
+        closedByRank.remove(ClosedByRank.of(stored.request()));
+        if (!isBelowFloor(id)) {
+            floors.put(floorNumber(id), id.message());
         }
     }
 
-    private void forget(RequestId id) {
-        ServiceRequest request = requests.get(id).orElseThrow();
-        check(!request.isOpen(), "%s is forgotten while it is open", id);
-        requests.remove(id);
-        closed.remove(request.settlement().atMicros(), id);
-        leastWorth.remove(worth(request), id);
-        floors.raise(id);
+    /** Whether a request of this id may have been forgotten. */
+    boolean isBelowFloor(RequestId id) {
+        return floors.get(floorNumber(id))
+                .filter(floor -> id.message().compareTo(floor) <= 0)
+                .isPresent();
     }
 
-    /** The highest message id that was forgotten: no id at or below it is new any more. */
-    record MessageFloor(long bootEpochMillis, long counter) {
-        static final MessageFloor NONE = new MessageFloor(0, 0);
-
-        static final Codec<MessageFloor> CODEC = Codec.message(
-                MessageStamp.parser(),
-                floor -> MessageStamp.newBuilder()
-                        .setBootEpochMillis(floor.bootEpochMillis)
-                        .setCounter(floor.counter)
-                        .build(),
-                state -> new MessageFloor(state.getBootEpochMillis(), state.getCounter()));
-
-        MessageFloor {
-            checkArgument(bootEpochMillis >= 0 && counter >= 0, "expected a floor of at least 0");
-        }
-
-        boolean covers(MessageId id) {
-            return id.bootEpochMillis() < bootEpochMillis
-                    || (id.bootEpochMillis() == bootEpochMillis && id.counter() <= counter);
-        }
-
-        MessageFloor raisedTo(MessageId id) {
-            return covers(id) ? this : new MessageFloor(id.bootEpochMillis(), id.counter());
-        }
-    }
-
-    /**
-     * Under which message ids no request is new any more: an id acts once, for ever, in bounded state. A forgotten request raises the floor that
-     * its buyer's node shares with all others that hash to it. So a node may find its ids below the floor although it has not used them: it
-     * begins a new boot, which the floor does not cover ({@link MessageIds}).
-     */
-    static final class Floors {
-        private final ReplicatedMap<Long, MessageFloor> floors;
-
-        Floors(StateSpace state) {
-            floors = state.map("floors", Codec.LONG, MessageFloor.CODEC);
-        }
-
-        MessageFloor of(RequestId id) {
-            return floors.getOrDefault(place(id), MessageFloor.NONE);
-        }
-
-        void raise(RequestId id) {
-            floors.put(place(id), of(id).raisedTo(id.message()));
-        }
-
-        private static long place(RequestId id) {
-            Digest node = Digest.hasher()
-                    .add(id.buyer().key())
-                    .add(id.message().node())
-                    .digest();
-            return Math.floorMod(node.bytes().asReadOnlyByteBuffer().getLong(), (long) MarketLimits.FLOORS);
-        }
+    private static int floorNumber(RequestId id) {
+        Digest node =
+                Digest.hasher().add(id.buyer().key()).add(id.message().node()).digest();
+        return Math.floorMod(node.bytes().asReadOnlyByteBuffer().getLong(), MarketLimits.FLOORS);
     }
 }

@@ -1,13 +1,9 @@
 package org.kingcobra.request;
 
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.request.wire.RequestKey;
 
 /** One service request, for ever: a buyer and one of their message ids. Nobody can take another's id, since buyers sign their own. */
 public record RequestId(ClientId buyer, MessageId message) implements Comparable<RequestId> {
-    static final Codec<RequestId> CODEC = Codec.message(RequestKey.parser(), RequestWire::key, RequestWire::request);
-
     @Override
     public int compareTo(RequestId other) {
         int byBuyer = buyer.compareTo(other.buyer);

@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.Digest;
 public record RequestTerms(
         TypeId type, ClientId provider, long price, long publishedAtMicros, long deadlineMicros, Digest content) {
     public RequestTerms {
-        RequestWire.price(price);
+        MarketArguments.price(price);
         checkArgument(
                 deadlineMicros > publishedAtMicros,
                 "expected a deadline after %s, got %s",

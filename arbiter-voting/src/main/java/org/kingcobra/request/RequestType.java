@@ -1,20 +1,16 @@
 package org.kingcobra.request;
 
+import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.request.wire.TypeState;
+import org.kingcobra.bft.model.Digest;
 
-/** A kind of service, defined once. */
-public record RequestType(String name, ClientId definer) {
-    static final Codec<RequestType> CODEC = Codec.message(
-            TypeState.parser(),
-            type -> TypeState.newBuilder()
-                    .setName(type.name)
-                    .setDefiner(type.definer.key())
-                    .build(),
-            state -> new RequestType(state.getName(), new ClientId(state.getDefiner())));
-
+/**
+ * A kind of service, defined once.
+ *
+ * @param schema the digest of the schema of its orders and goods; empty if they are free-form bytes
+ */
+public record RequestType(String name, ClientId definer, Optional<Digest> schema) {
     public RequestType {
-        RequestWire.name("type", name);
+        MarketArguments.name("type", name);
     }
 }

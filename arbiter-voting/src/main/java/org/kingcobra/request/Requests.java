@@ -2,216 +2,170 @@ package org.kingcobra.request;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.Optional;
-import org.kingcobra.bft.Reply;
+import java.util.function.Predicate;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketEvents.RequestClosed;
+import org.kingcobra.request.MarketEvents.RequestOpened;
 import org.kingcobra.request.RequestService.RequestExpired;
 import org.kingcobra.request.RequestService.RequestReplied;
 
 /**
- * Service requests from publication to their one end (M-REQ-07). Money follows goods within the same command: open is held,
- * replied is paid, expired is refunded, and there is no fourth.
+ * Service requests from publication to their one end (M-REQ-07). Money moves in the same command: the price of an open
+ * request is held, that of a replied one is paid, and any other is refunded.
  */
 final class Requests {
     private static final long MICROS_PER_MILLI = 1_000;
 
+    private record RequestDeadline(RequestId request) {}
+
+    /** An offer, and how many requests its provider has open. */
+    private record Candidate(int openRequests, ServiceOffer offer) {}
+
     private final RequestBook book;
     private final Registry registry;
-    private final Standing standing;
+    private final Predicate<ClientId> isRefused;
 
-    Requests(RequestBook book, Registry registry, Standing standing) {
+    Requests(Definition service, RequestBook book, Registry registry, Predicate<ClientId> isRefused) {
         this.book = book;
         this.registry = registry;
-        this.standing = standing;
+        this.isRefused = isRefused;
+        service.command(PurchaseOrder.class, this::publish);
+        service.command(ReplyToRequest.class, this::reply);
+        service.command(DeclineRequest.class, this::decline);
+        service.query(LookUpRequest.class, query -> book.require(query.request()));
+        service.query(ListOpenRequests.class, query -> book.openAt(query.provider(), query.type()));
+        service.timer(RequestDeadline.class, (deadline, call) -> expire(deadline.request(), call));
+        service.event(RequestOpened.class);
+        service.event(RequestClosed.class);
     }
 
-    /** The same command again is answered with what became of the request, and does nothing. */
-    Reply publish(Call call, PurchaseOrder order) {
-        if (!call.timeIsKnown()) {
-            return Reply.refused(MarketStatus.AGREED_TIME_UNKNOWN);
-        }
+    private ServiceRequest publish(PurchaseOrder order, Invocation call) {
+        call.require(call.nowMicros() > 0, MarketStatus.AGREED_TIME_UNKNOWN);
         RequestId id = new RequestId(call.client(), order.message());
-        Digest content = Digest.of(call.command().payload());
+        Digest content = Digest.of(call.ordered().payload());
         Optional<ServiceRequest> known = book.get(id);
         if (known.isPresent()) {
-            return known.get().terms().content().equals(content)
-                    ? show(known.get())
-                    : Reply.refused(MarketStatus.REQUEST_ID_ALREADY_USED);
+            call.require(known.get().terms().content().equals(content), MarketStatus.REQUEST_ID_ALREADY_USED);
+            return known.get();
         }
-        Optional<Reply> notNew = refusalOfId(call, id);
-        if (notNew.isPresent()) {
-            return notNew.get();
-        }
-        if (!registry.knows(order.type())) {
-            return Reply.refused(MarketStatus.TYPE_UNKNOWN);
-        }
-        Optional<ServiceOffer> offer = order.provider().isPresent()
-                ? registry.offer(order.type(), order.provider().get())
-                : route(call.client(), order);
-        if (offer.isEmpty()) {
-            return Reply.refused(MarketStatus.NOT_OFFERED);
-        }
-        Optional<MarketStatus> refusal = refusal(call, order, offer.get());
-        return refusal.isPresent() ? Reply.refused(refusal.get()) : open(call, order, offer.get());
-    }
-
-    /**
-     * An id below the floor is refused with the boot epoch before the latest that is accepted now, and not with that of the floor. Strangers
-     * share the floor and could raise it above each new boot before its first request arrives. Nobody can have an id of a later boot than the
-     * latest, and the floor reaches it only when thousands of requests have ended since.
-     */
-    private Optional<Reply> refusalOfId(Call call, RequestId id) {
-        long latestMillis = (call.nowMicros() + MarketLimits.BOOT_AHEAD_MICROS_MAX) / MICROS_PER_MILLI;
-        if (book.floor(id).covers(id.message())) {
-            return Optional.of(Reply.refused(MarketStatus.REQUEST_ID_TOO_OLD, Long.toString(latestMillis - 1)));
-        }
-        return id.message().bootEpochMillis() > latestMillis
-                ? Optional.of(Reply.refused(MarketStatus.REQUEST_ID_AHEAD_OF_TIME, Long.toString(latestMillis)))
-                : Optional.empty();
-    }
-
-    /** Of those who may serve this buyer at the price paid, the one with the fewest requests open, then the senior. */
-    private Optional<ServiceOffer> route(ClientId buyer, PurchaseOrder order) {
-        return registry.offersOf(order.type())
-                .filter(offer -> offer.price() == order.price())
-                .filter(offer -> !offer.provider().equals(buyer))
-                .filter(offer -> !standing.isRefused(offer.provider()))
-                .map(offer -> new Competent(book.openOf(offer.provider()), offer))
-                .min(Comparator.comparingLong(Competent::open)
-                        .thenComparingLong(competent -> competent.offer.sinceSequence())
-                        .thenComparing(competent -> competent.offer.provider()))
-                .map(Competent::offer);
-    }
-
-    /** Somebody who offers what is asked for, with how many requests are open there. */
-    private record Competent(long open, ServiceOffer offer) {}
-
-    private Optional<MarketStatus> refusal(Call call, PurchaseOrder order, ServiceOffer offer) {
-        if (standing.isRefused(offer.provider())) {
-            return Optional.of(MarketStatus.PROVIDER_OUT_OF_SERVICE);
-        }
-        if (offer.provider().equals(call.client())) {
-            return Optional.of(MarketStatus.BUYER_IS_THE_PROVIDER);
-        }
-        if (order.price() != offer.price()) {
-            return Optional.of(MarketStatus.PRICE_IS_NOT_THE_QUOTE);
-        }
-        if (order.timeFrameMicros() != 0 && order.timeFrameMicros() < offer.timeFrameMicros()) {
-            return Optional.of(MarketStatus.TIME_FRAME_TOO_SHORT);
-        }
-        if (!book.providerHasRoom(offer.provider())) {
-            return Optional.of(MarketStatus.PROVIDER_BUSY);
-        }
-        if (!book.buyerHasRoom(call.client())) {
-            return Optional.of(MarketStatus.QUOTA_EXHAUSTED);
-        }
-        return book.isFull() && book.yieldingTo(order.price(), call.nowMicros()).isEmpty()
-                ? Optional.of(MarketStatus.MARKET_FULL)
-                : Optional.empty();
-    }
-
-    private Reply open(Call call, PurchaseOrder order, ServiceOffer offer) {
-        RequestId id = new RequestId(call.client(), order.message());
-        long frame = order.timeFrameMicros() == 0 ? offer.leastTimeFrameMicros() : order.timeFrameMicros();
+        requireNew(id, call);
+        ServiceOffer offer = acceptedOffer(order, call);
+        long frameMicros = order.timeFrameMicros() == 0 ? offer.leastTimeFrameMicros() : order.timeFrameMicros();
         RequestTerms terms = new RequestTerms(
                 order.type(),
                 offer.provider(),
                 offer.price(),
                 call.nowMicros(),
-                Math.addExact(call.nowMicros(), frame),
-                Digest.of(call.command().payload()));
-        Optional<Reply> notHeld = Payments.hold(call, id, terms, order.coins());
-        if (notHeld.isPresent()) {
-            return notHeld.get();
-        }
-        if (book.isFull()) {
-            end(call, book.yieldingTo(terms.price(), call.nowMicros()).orElseThrow());
-        }
+                Math.addExact(call.nowMicros(), frameMicros),
+                content);
         ServiceRequest request = new ServiceRequest(id, terms, order.body(), Settlement.OPEN, Grievances.NONE);
-        book.open(request);
-        registry.use(call, new OfferKey(order.type(), offer.provider()));
-        call.context().publish(Pushes.requests(order.type()), request.toWire().toByteString());
-        return show(request);
+        Optional<RequestId> displaced = book.open(request, call.afterMicros(frameMicros, new RequestDeadline(id)));
+        Payments.hold(call, id, terms, order.coins());
+        displaced.ifPresent(cheapest -> expire(cheapest, call));
+        registry.use(offer, call);
+        call.publish(MarketEvents.subject(order.type()), new RequestOpened(request));
+        return request;
     }
 
-    Reply reply(Call call, RequestId id, long charge, ByteString goods) {
-        Optional<ServiceRequest> found = book.get(id);
-        if (found.isEmpty()) {
-            return Reply.refused(MarketStatus.REQUEST_UNKNOWN);
-        }
-        ServiceRequest request = found.get();
-        RequestTerms terms = request.terms();
-        if (!request.provider().equals(call.client())) {
-            return Reply.refused(MarketStatus.NOT_THE_PROVIDER);
-        }
-        if (request.state() == RequestState.REPLIED) {
-            return Reply.refused(MarketStatus.ALREADY_REPLIED);
-        }
-        if (!request.isOpen() || call.nowMicros() >= terms.deadlineMicros()) {
-            return Reply.refused(MarketStatus.DEADLINE_PASSED);
-        }
-        if (charge != terms.price()) { // nobody pays it: a program may still know an old price
-            return Reply.refused(
-                    charge > terms.price()
-                            ? MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED
-                            : MarketStatus.CHARGE_BELOW_THE_PRICE_AGREED);
-        }
-        Optional<Reply> notReleased = Payments.release(call, id, terms);
-        if (notReleased.isPresent()) {
-            return notReleased.get();
-        }
-        ServiceRequest replied = close(call, request, Settlement.replied(charge, call.nowMicros(), goods));
-        call.context().emit(new RequestReplied(id, request.provider(), charge));
-        return show(replied);
+    /**
+     * The refusal of an old id names the boot epoch before the latest acceptable one, not that of the floor. Strangers share
+     * the floor, and could raise it above each new boot before its first request arrives. Nobody has an id of a later boot
+     * than the latest, and the floor reaches that only after thousands of requests have ended.
+     */
+    private void requireNew(RequestId id, Invocation call) {
+        long latestMillis = (call.nowMicros() + MarketLimits.BOOT_AHEAD_MICROS_MAX) / MICROS_PER_MILLI;
+        call.require(!book.isBelowFloor(id), MarketStatus.REQUEST_ID_TOO_OLD, Long.toString(latestMillis - 1));
+        call.require(
+                id.message().bootEpochMillis() <= latestMillis,
+                MarketStatus.REQUEST_ID_AHEAD_OF_TIME,
+                Long.toString(latestMillis));
     }
 
-    Reply lookUp(RequestId id) {
-        return book.get(id).map(Requests::show).orElse(Reply.refused(MarketStatus.REQUEST_UNKNOWN));
+    private ServiceOffer acceptedOffer(PurchaseOrder order, Invocation call) {
+        registry.requireType(order.type(), order.schema());
+        ServiceOffer offer = order.provider()
+                .map(provider -> registry.offer(order.type(), provider))
+                .orElseGet(() -> route(order, call.client()))
+                .orElseThrow(() -> new RefusedException(MarketStatus.NOT_OFFERED));
+        call.require(!isRefused.test(offer.provider()), MarketStatus.PROVIDER_OUT_OF_SERVICE);
+        call.require(!offer.provider().equals(call.client()), MarketStatus.BUYER_IS_THE_PROVIDER);
+        call.require(order.price() == offer.price(), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
+        call.require(
+                order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros(),
+                MarketStatus.TIME_FRAME_TOO_SHORT);
+        return offer;
     }
 
-    /** The timeout reply of what is overdue, a bounded number at a time. */
-    void expireOverdue(Call call) {
-        for (int i = 0; i < MarketLimits.DUE_PER_ADVANCE; i++) {
-            Optional<RequestId> overdue = book.overdue(call.nowMicros());
-            if (overdue.isEmpty()) {
-                return;
-            }
-            end(call, overdue.get());
-        }
+    /** Among the providers that may serve this buyer at this price: the one with the fewest open requests, then the senior. */
+    private Optional<ServiceOffer> route(PurchaseOrder order, ClientId buyer) {
+        return registry.offersOf(order.type())
+                .filter(offer -> offer.price() == order.price())
+                .filter(offer -> !offer.provider().equals(buyer) && !isRefused.test(offer.provider()))
+                .map(offer -> new Candidate(book.countOpenAt(offer.provider()), offer))
+                .min(Comparator.comparingInt(Candidate::openRequests)
+                        .thenComparingLong(candidate -> candidate.offer.sinceSequence())
+                        .thenComparing(candidate -> candidate.offer.provider()))
+                .map(Candidate::offer);
     }
 
-    /** Ends an open request without a reply: the buyer has the price back. */
-    private void end(Call call, RequestId id) {
+    private ServiceRequest reply(ReplyToRequest reply, Invocation call) {
+        ServiceRequest request = awaitingReply(reply.request(), call);
+        call.require(reply.charge() <= request.terms().price(), MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED);
+        call.require(reply.charge() >= request.terms().price(), MarketStatus.CHARGE_BELOW_THE_PRICE_AGREED);
+        Payments.release(call, request);
+        call.emit(new RequestReplied(request.id(), request.provider(), reply.charge()));
+        return close(request, Settlement.replied(reply.charge(), call.nowMicros(), reply.goods()), call);
+    }
+
+    private ServiceRequest decline(DeclineRequest decline, Invocation call) {
+        ServiceRequest request = awaitingReply(decline.request(), call);
+        Payments.refund(call, request);
+        return close(request, Settlement.declined(call.nowMicros(), decline.reason()), call);
+    }
+
+    /** Refuses unless the client may still reply. An overdue request stays open until its timer has had its turn. */
+    private ServiceRequest awaitingReply(RequestId id, Invocation call) {
+        ServiceRequest request = book.require(id);
+        call.require(request.provider().equals(call.client()), MarketStatus.NOT_THE_PROVIDER);
+        call.require(request.isOpen() || request.state() == RequestState.EXPIRED, MarketStatus.ALREADY_REPLIED);
+        call.require(
+                request.isOpen() && call.nowMicros() < request.terms().deadlineMicros(), MarketStatus.DEADLINE_PASSED);
+        return request;
+    }
+
+    private void expire(RequestId id, Invocation call) {
         ServiceRequest request = book.get(id).orElseThrow();
-        Payments.refund(call, id, request.terms());
-        endUnpaid(call, request);
+        Payments.refund(call, request);
+        closeAsExpired(request, call);
     }
 
-    /** The ledger has given the price back at the deadline; nothing to do if the request ended before. */
-    void refunded(Call call, RequestId id) {
+    /** The ledger has refunded the price at the deadline. Nothing happens if the request has ended before. */
+    void refunded(RequestId id, Invocation call) {
         book.get(id).filter(ServiceRequest::isOpen).ifPresent(request -> {
             check(call.nowMicros() >= request.terms().deadlineMicros(), "%s is refunded before its deadline", id);
-            endUnpaid(call, request);
+            closeAsExpired(request, call);
         });
     }
 
-    private void endUnpaid(Call call, ServiceRequest request) {
-        close(call, request, Settlement.expired(call.nowMicros()));
-        call.context()
-                .emit(new RequestExpired(
-                        request.id(), request.provider(), request.terms().price()));
+    private void closeAsExpired(ServiceRequest request, Invocation call) {
+        close(request, Settlement.expired(call.nowMicros()), call);
+        call.emit(new RequestExpired(
+                request.id(), request.provider(), request.terms().price()));
     }
 
-    private ServiceRequest close(Call call, ServiceRequest request, Settlement end) {
-        ServiceRequest closed = book.close(request, end);
-        call.context().publish(Pushes.replies(request.buyer()), closed.toWire().toByteString());
+    private ServiceRequest close(ServiceRequest request, Settlement end, Invocation call) {
+        ServiceRequest closed = book.close(request.id(), end, call);
+        call.publish(MarketEvents.subject(request.buyer()), new RequestClosed(closed));
         return closed;
-    }
-
-    private static Reply show(ServiceRequest request) {
-        return Reply.done(request.toWire().toByteString());
     }
 }

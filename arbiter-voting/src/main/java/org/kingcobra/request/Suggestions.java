@@ -1,101 +1,65 @@
 package org.kingcobra.request;
 
-import java.util.Optional;
-import org.kingcobra.bft.Reply;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.request.Removal.Kind;
-import org.kingcobra.request.wire.Number;
-import org.kingcobra.request.wire.SuggestionList;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.request.MarketCommands.DecideSuggestion;
+import org.kingcobra.request.MarketCommands.ListSuggestions;
+import org.kingcobra.request.MarketCommands.MakeSuggestion;
 
-/** The inbox for humans: who may write is everybody, who decides is one key. */
+/** An inbox for people (M-REQ-09). Any client may make a suggestion, and one key decides. */
 final class Suggestions {
-    private final ReplicatedCell<ClientId> authority;
-    private final ReplicatedCell<Long> made;
-    private final ReplicatedMap<Long, Suggestion> open;
-    /** The newest ones only. */
-    private final ReplicatedMap<Long, Suggestion> decided;
+    private final ServiceCell<ClientId> authority;
+    private final ServiceCell<Long> made;
+    private final LeasedMap<Long, Suggestion> open;
+    /** Holds only the newest ones. */
+    private final ServiceMap<Long, Suggestion> decided;
 
-    private final Places<Long> places;
-
-    Suggestions(StateSpace state, ClientId authority) {
-        this.authority = state.cell("suggestion-authority", Codec.CLIENT, authority);
-        made = state.cell("suggestions-made", Codec.LONG, 0L);
-        open = state.map("suggestions-open", Codec.LONG, Suggestion.CODEC);
-        decided = state.map("suggestions-decided", Codec.LONG, Suggestion.CODEC);
-        places = new Places<>(
-                state,
-                "suggestions",
-                Codec.LONG,
-                MarketLimits.places(MarketLimits.OPEN_SUGGESTIONS, MarketLimits.OPEN_SUGGESTIONS_PER_CLIENT),
-                this::remove);
+    Suggestions(Definition service, ClientId authority) {
+        this.authority = service.cell("suggestion-authority", ClientId.class, authority);
+        made = service.cell("suggestions-made", Long.class, 0L);
+        open = service.leasedMap(
+                "suggestions-open",
+                Long.class,
+                Suggestion.class,
+                MarketLimits.leases(MarketLimits.OPEN_SUGGESTIONS, MarketLimits.OPEN_SUGGESTIONS_PER_CLIENT),
+                (ended, call) -> MarketEvents.removed(Removal.Kind.SUGGESTION, ended.key(), ended.owner(), call));
+        decided = service.map("suggestions-decided", Long.class, Suggestion.class);
+        service.command(MakeSuggestion.class, this::make);
+        service.action(DecideSuggestion.class, this::decide);
+        service.query(ListSuggestions.class, this::list);
     }
 
-    Reply make(Call call, String text) {
-        long number = made.get() + 1;
-        Optional<Reply> noPlace = places.take(call, number);
-        if (noPlace.isPresent()) {
-            return noPlace.get();
-        }
-        made.set(number);
-        open.put(number, new Suggestion(number, call.client(), text, Suggestion.State.OPEN, ""));
-        return Reply.done(Number.newBuilder().setNumber(number).build().toByteString());
+    private long make(MakeSuggestion command, Invocation call) {
+        long number = made.update(count -> count + 1);
+        Suggestion suggestion = new Suggestion(number, call.client(), command.text(), Suggestion.State.OPEN, "");
+        open.open(number, suggestion, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
+        return number;
     }
 
-    private Removal remove(long number) {
-        ClientId author = open.get(number).orElseThrow().author();
-        open.remove(number);
-        return new Removal(Kind.SUGGESTION, Long.toString(number), author);
-    }
-
-    /** A decision is for good. */
-    Reply decide(ClientId who, long number, Suggestion.State decision, String reason) {
-        if (!authority.get().equals(who)) {
-            return Reply.refused(MarketStatus.NOT_THE_AUTHORITY);
-        }
-        Optional<Suggestion> found = open.get(number);
-        if (found.isEmpty()) {
-            // one that was decided so long ago that it is forgotten was decided all the same
-            return Reply.refused(
-                    number <= made.get() ? MarketStatus.SUGGESTION_ALREADY_DECIDED : MarketStatus.SUGGESTION_UNKNOWN);
-        }
-        places.remove(number);
-        decided.put(number, found.get().decided(decision, reason));
+    private void decide(DecideSuggestion command, Invocation call) {
+        call.require(call.client().equals(authority.get()), MarketStatus.NOT_THE_AUTHORITY);
+        call.require(command.number() <= made.get(), MarketStatus.SUGGESTION_UNKNOWN);
+        Suggestion suggestion = open.require(command.number(), MarketStatus.SUGGESTION_ALREADY_DECIDED);
+        Suggestion.State decision = command.accept() ? Suggestion.State.ACCEPTED : Suggestion.State.DECLINED;
+        open.remove(command.number());
+        decided.put(command.number(), suggestion.decided(decision, command.reason()));
         if (decided.size() > MarketLimits.DECIDED_SUGGESTIONS) {
-            decided.remove(decided.view().firstKey());
+            decided.remove(decided.first().orElseThrow().getKey());
         }
-        return Reply.DONE;
     }
 
-    /** Open and decided ones together, by number. */
-    Reply list(long fromNumber) {
-        SuggestionList.Builder list = SuggestionList.newBuilder();
-        long number = fromNumber;
-        while (list.getSuggestionsCount() < MarketLimits.LISTED_SUGGESTIONS) {
-            Optional<Suggestion> next = atOrAfter(number);
-            if (next.isEmpty()) {
-                break;
-            }
-            list.addSuggestions(next.get().toWire());
-            number = next.get().number() + 1;
-        }
-        return Reply.done(list.build().toByteString());
-    }
-
-    /** Removes some of what nobody has decided for long. */
-    void lapse(Call call) {
-        places.lapse(call);
-    }
-
-    private Optional<Suggestion> atOrAfter(long number) {
-        Long fromOpen = open.view().ceilingKey(number);
-        Long fromDecided = decided.view().ceilingKey(number);
-        if (fromOpen == null || (fromDecided != null && fromDecided < fromOpen)) {
-            return Optional.ofNullable(fromDecided).flatMap(decided::get);
-        }
-        return open.get(fromOpen);
+    private List<Suggestion> list(ListSuggestions query) {
+        return Stream.of(open.all(), decided)
+                .flatMap(all -> all.from(query.fromNumber()).values().limit(MarketLimits.LISTED_SUGGESTIONS))
+                .sorted(Comparator.comparingLong(Suggestion::number))
+                .limit(MarketLimits.LISTED_SUGGESTIONS)
+                .toList();
     }
 }

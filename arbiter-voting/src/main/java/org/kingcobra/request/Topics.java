@@ -1,168 +1,135 @@
 package org.kingcobra.request;
 
-import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.state.WorkMeter;
-import org.kingcobra.request.Removal.Kind;
-import org.kingcobra.request.wire.MessageList;
-import org.kingcobra.request.wire.Number;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.request.MarketCommands.CreateTopic;
+import org.kingcobra.request.MarketCommands.DeleteTopic;
+import org.kingcobra.request.MarketCommands.FetchMessages;
+import org.kingcobra.request.MarketCommands.MessagePage;
+import org.kingcobra.request.MarketCommands.PublishMessage;
+import org.kingcobra.request.MarketCommands.Subscribe;
+import org.kingcobra.request.MarketCommands.Unsubscribe;
 
 /**
- * Publish and subscribe (M-REQ-04). A topic's messages are numbered in the group's order, so that all subscribers see one
- * sequence, and each publisher's messages in the order in which they were published. A subscription is to a name: it outlives the topic.
+ * Publish and subscribe (M-REQ-04). A topic's messages are numbered in the group's order, so all subscribers see one
+ * sequence. A subscription is to a name, and outlives the topic.
  */
 final class Topics {
-    /** What it costs to answer with one message. */
-    private static final int MESSAGE_STEPS = 128;
+    /** The cost of answering with one message, beside its bytes. */
+    private static final int MESSAGE_STEPS = 96;
 
-    private final ReplicatedMap<String, Topic> topics;
-    private final Places<String> placesOfTopics;
-    private final ReplicatedMap<NamedPosition, TopicMessage> messages;
-    private final Places<Subscription> subscriptions;
-    private final WorkMeter work;
+    /** @param firstNumber the number of the oldest retained message */
+    private record Topic(long firstNumber, long nextNumber, long retainedBytes) {}
 
-    Topics(StateSpace state) {
-        work = state.work();
-        topics = state.map("topics", Codec.STRING, Topic.CODEC);
-        messages = state.map("messages", NamedPosition.CODEC, TopicMessage.CODEC);
-        placesOfTopics = new Places<>(
-                state,
+    private record TopicSubscription(String topic, ClientId subscriber) {}
+
+    private final Definition service;
+    private final LeasedMap<String, Topic> topics;
+    private final ServiceMap<NamedPosition, TopicMessage> messages;
+    private final LeasedMap<TopicSubscription, Done> subscriptions;
+
+    Topics(Definition service) {
+        this.service = service;
+        messages = service.map("messages", NamedPosition.class, TopicMessage.class);
+        topics = service.leasedMap(
                 "topics",
-                Codec.STRING,
-                MarketLimits.places(MarketLimits.TOPICS, MarketLimits.TOPICS_PER_CLIENT),
-                this::removeTopic);
-        subscriptions = new Places<>(
-                state,
+                String.class,
+                Topic.class,
+                MarketLimits.leases(MarketLimits.TOPICS, MarketLimits.TOPICS_PER_CLIENT),
+                (topic, call) -> {
+                    messages.withPrefix(topic.key()).clear();
+                    MarketEvents.removed(Removal.Kind.TOPIC, topic.key(), topic.owner(), call);
+                });
+        subscriptions = service.leasedMap(
                 "subscriptions",
-                Subscription.CODEC,
-                MarketLimits.places(MarketLimits.SUBSCRIPTIONS, MarketLimits.SUBSCRIPTIONS_PER_CLIENT),
-                left -> new Removal(Kind.SUBSCRIPTION, left.topic(), left.subscriber()));
+                TopicSubscription.class,
+                Done.class,
+                MarketLimits.leases(MarketLimits.SUBSCRIPTIONS, MarketLimits.SUBSCRIPTIONS_PER_CLIENT),
+                (ended, call) -> MarketEvents.removed(
+                        Removal.Kind.SUBSCRIPTION, ended.key().topic(), ended.owner(), call));
+        service.action(CreateTopic.class, this::create);
+        service.action(DeleteTopic.class, this::delete);
+        service.command(PublishMessage.class, this::publish);
+        service.command(Subscribe.class, this::subscribe);
+        service.action(Unsubscribe.class, this::unsubscribe);
+        service.command(FetchMessages.class, this::fetch);
+        service.event(TopicMessage.class);
     }
 
-    Reply create(Call call, String name) {
-        if (topics.contains(name)) {
-            return Reply.refused(MarketStatus.TOPIC_ALREADY_EXISTS);
-        }
-        Optional<Reply> noPlace = placesOfTopics.take(call, name);
-        if (noPlace.isPresent()) {
-            return noPlace.get();
-        }
-        topics.put(name, Topic.createdBy(call.client()));
-        return Reply.DONE;
+    private void create(CreateTopic command, Invocation call) {
+        call.require(!topics.contains(command.topic()), MarketStatus.TOPIC_ALREADY_EXISTS);
+        topics.open(command.topic(), new Topic(1, 1, 0), call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
     }
 
-    Reply delete(ClientId client, String name) {
-        if (!topics.contains(name)) {
-            return Reply.refused(MarketStatus.TOPIC_UNKNOWN);
-        }
-        if (!placesOfTopics.isOwnedBy(name, client)) {
-            return Reply.refused(MarketStatus.NOT_THE_OWNER);
-        }
-        placesOfTopics.remove(name);
-        return Reply.DONE;
+    private void delete(DeleteTopic command, Invocation call) {
+        call.require(topics.contains(command.topic()), MarketStatus.TOPIC_UNKNOWN);
+        call.require(topics.owner(command.topic()).equals(Optional.of(call.client())), MarketStatus.NOT_THE_OWNER);
+        topics.remove(command.topic());
+        messages.withPrefix(command.topic()).clear();
     }
 
-    private Removal removeTopic(String name) {
-        Topic topic = topics.get(name).orElseThrow();
-        for (long number = topic.firstNumber(); number < topic.nextNumber(); number++) {
-            messages.remove(new NamedPosition(name, number));
+    private long publish(PublishMessage command, Invocation call) {
+        String name = command.topic();
+        Topic topic = use(name, call);
+        TopicMessage message =
+                new TopicMessage(topic.nextNumber(), call.ordered().operation(), command.body());
+        messages.put(new NamedPosition(name, message.number()), message);
+        long first = topic.firstNumber();
+        long next = Math.addExact(message.number(), 1);
+        long bytes = topic.retainedBytes() + MarketLimits.occupiedBytes(message.body());
+        while (next - first > MarketLimits.RETAINED_MESSAGES || bytes > MarketLimits.RETAINED_BYTES) {
+            TopicMessage dropped =
+                    messages.remove(new NamedPosition(name, first++)).orElseThrow();
+            bytes -= MarketLimits.occupiedBytes(dropped.body());
         }
-        topics.remove(name);
-        return new Removal(Kind.TOPIC, name, topic.creator());
+        topics.replace(name, new Topic(first, next, bytes));
+        call.publish(name, message);
+        return message.number();
     }
 
-    Reply publish(Call call, String name, ByteString body) {
-        Optional<Topic> found = topics.get(name);
-        if (found.isEmpty()) {
-            return Reply.refused(MarketStatus.TOPIC_UNKNOWN);
-        }
-        long number = found.get().nextNumber();
-        TopicMessage message = new TopicMessage(number, call.command().operation(), body);
-        messages.put(new NamedPosition(name, number), message);
-        topics.put(name, trimmed(name, found.get().published(occupied(message))));
-        placesOfTopics.use(call, name);
-        call.context().publish(Pushes.topic(name), message.toWire().toByteString());
-        return Reply.done(Number.newBuilder().setNumber(number).build().toByteString());
+    private long subscribe(Subscribe command, Invocation call) {
+        Topic topic = use(command.topic(), call);
+        TopicSubscription subscription = new TopicSubscription(command.topic(), call.client());
+        call.require(!subscriptions.contains(subscription), MarketStatus.ALREADY_SUBSCRIBED);
+        subscriptions.open(subscription, Done.DONE, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
+        return topic.nextNumber();
     }
 
-    /** The topic without the oldest messages that it retains no longer. */
-    private Topic trimmed(String name, Topic topic) {
-        Topic left = topic;
-        while (left.retainsTooMuch()) {
-            NamedPosition first = new NamedPosition(name, left.firstNumber());
-            TopicMessage dropped = messages.get(first).orElseThrow();
-            messages.remove(first);
-            left = left.droppedFirst(occupied(dropped));
-        }
-        return left;
+    private void unsubscribe(Unsubscribe command, Invocation call) {
+        call.require(
+                subscriptions
+                        .remove(new TopicSubscription(command.topic(), call.client()))
+                        .isPresent(),
+                topics.contains(command.topic()) ? MarketStatus.NOT_SUBSCRIBED : MarketStatus.TOPIC_UNKNOWN);
     }
 
-    private static int occupied(TopicMessage message) {
-        return message.body().size() + MarketLimits.MESSAGE_OVERHEAD_BYTES;
+    private MessagePage fetch(FetchMessages command, Invocation call) {
+        Topic topic = use(command.topic(), call);
+        TopicSubscription subscription = new TopicSubscription(command.topic(), call.client());
+        call.require(subscriptions.contains(subscription), MarketStatus.NOT_SUBSCRIBED);
+        call.require(
+                command.fromNumber() >= topic.firstNumber(),
+                MarketStatus.MESSAGE_NO_LONGER_RETAINED,
+                Long.toString(topic.firstNumber()));
+        subscriptions.use(subscription, call);
+        List<TopicMessage> page = messages.withPrefix(command.topic())
+                .from(new NamedPosition(command.topic(), command.fromNumber()))
+                .values()
+                .limit(command.most())
+                .toList();
+        service.spend((long) MESSAGE_STEPS * page.size());
+        return new MessagePage(page, topic.nextNumber());
     }
 
-    /** The result is the number of the first message that will be new to the subscriber. */
-    Reply subscribe(Call call, String name) {
-        Optional<Topic> topic = topics.get(name);
-        if (topic.isEmpty()) {
-            return Reply.refused(MarketStatus.TOPIC_UNKNOWN);
-        }
-        Subscription subscription = new Subscription(name, call.client());
-        if (subscriptions.isTaken(subscription)) {
-            return Reply.refused(MarketStatus.ALREADY_SUBSCRIBED);
-        }
-        placesOfTopics.use(call, name);
-        return subscriptions
-                .take(call, subscription)
-                .orElseGet(() -> Reply.done(Number.newBuilder()
-                        .setNumber(topic.get().nextNumber())
-                        .build()
-                        .toByteString()));
-    }
-
-    /** Also from a topic that is there no more. */
-    Reply unsubscribe(ClientId subscriber, String name) {
-        Subscription subscription = new Subscription(name, subscriber);
-        if (!subscriptions.isTaken(subscription)) {
-            return Reply.refused(topics.contains(name) ? MarketStatus.NOT_SUBSCRIBED : MarketStatus.TOPIC_UNKNOWN);
-        }
-        subscriptions.remove(subscription);
-        return Reply.DONE;
-    }
-
-    /** What was missed, from a number on, in bounded portions. */
-    Reply fetch(Call call, String name, long fromNumber, int most) {
-        Optional<Topic> found = topics.get(name);
-        if (found.isEmpty()) {
-            return Reply.refused(MarketStatus.TOPIC_UNKNOWN);
-        }
-        Topic topic = found.get();
-        Subscription subscription = new Subscription(name, call.client());
-        if (!subscriptions.isTaken(subscription)) {
-            return Reply.refused(MarketStatus.NOT_SUBSCRIBED);
-        }
-        if (fromNumber < topic.firstNumber()) {
-            return Reply.refused(MarketStatus.MESSAGE_NO_LONGER_RETAINED, Long.toString(topic.firstNumber()));
-        }
-        placesOfTopics.use(call, name);
-        subscriptions.use(call, subscription);
-        MessageList.Builder list = MessageList.newBuilder().setNextNumber(topic.nextNumber());
-        long count = Math.max(0, Math.min(topic.nextNumber() - fromNumber, most));
-        work.spend(MESSAGE_STEPS * count);
-        for (long number = fromNumber; number < fromNumber + count; number++) {
-            list.addMessages(
-                    messages.get(new NamedPosition(name, number)).orElseThrow().toWire());
-        }
-        return Reply.done(list.build().toByteString());
-    }
-
-    void lapse(Call call) {
-        placesOfTopics.lapse(call);
-        subscriptions.lapse(call);
+    /** Looks up a topic and keeps it from lapsing. */
+    private Topic use(String name, Invocation call) {
+        topics.use(name, call);
+        return topics.require(name, MarketStatus.TOPIC_UNKNOWN);
     }
 }

@@ -4,6 +4,8 @@
  * file. Open {@code RequestService} first.
  */
 @NullMarked
+@Namespace("market")
 package org.kingcobra.request;
 
 import org.jspecify.annotations.NullMarked;
+import org.kingcobra.bft.schema.Namespace;

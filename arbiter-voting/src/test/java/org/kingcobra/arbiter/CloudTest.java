@@ -18,6 +18,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -142,7 +143,7 @@ class CloudTest {
         Answer<ServiceRequest> answer = market(SALLY)
                 .reply(request, 5, ByteString.copyFromUtf8("a haircut"))
                 .join();
-        assertEquals(MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED, answer.status());
+        assertEquals(Statuses.of(MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED), answer.status());
         assertEquals(List.of(), verdicts());
         assertEquals(List.of(), harness.service(ArbiterService.class).openCases());
         assertEquals(20, ledger().balance(SALLY.id()));

@@ -139,7 +139,8 @@ final class WatchedMarket {
                 price,
                 List.of(coin(buyer, price)),
                 0,
-                ByteString.EMPTY);
+                ByteString.EMPTY,
+                Optional.empty());
         RequestId request = market(buyer).request(order).join().orThrow().id();
         return () ->
                 market(seller).reply(request, price, ByteString.EMPTY).join().orThrow();

@@ -21,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.request.RequestService.RequestExpired;
@@ -59,7 +60,14 @@ class CrowdTest {
                 MarketStatus.NOT_OFFERED,
                 () -> bench.client(BELLA)
                         .request(new PurchaseOrder(
-                                bench.nextId(BELLA), HAIRCUT, Optional.empty(), 30, coins(1, 3), 0, ByteString.EMPTY)));
+                                bench.nextId(BELLA),
+                                HAIRCUT,
+                                Optional.empty(),
+                                30,
+                                coins(1, 3),
+                                0,
+                                ByteString.EMPTY,
+                                Optional.empty())));
         done(simon.deleteType(HAIRCUT));
         done(simon.defineType(HAIRCUT, "haircut"));
         assertEquals(SALLY.id(), done(simon.offers(HAIRCUT)).get(0).provider());
@@ -153,11 +161,18 @@ class CrowdTest {
         done(bench.client(SALLY).reply(request.id(), 30, bytes("cut")));
         bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS);
         Answer<ServiceRequest> old = bench.client(BELLA).request(order).join();
-        assertEquals(MarketStatus.REQUEST_ID_TOO_OLD, old.status());
+        assertEquals(Statuses.of(MarketStatus.REQUEST_ID_TOO_OLD), old.status());
         MessageIds ids = new MessageIds(order.message().node(), Long.parseLong(old.explanation()), () -> 0);
         done(bench.client(BELLA)
                 .request(new PurchaseOrder(
-                        ids.next(), HAIRCUT, Optional.empty(), 30, coins(4, 3), 0, ByteString.EMPTY)));
+                        ids.next(),
+                        HAIRCUT,
+                        Optional.empty(),
+                        30,
+                        coins(4, 3),
+                        0,
+                        ByteString.EMPTY,
+                        Optional.empty())));
     }
 
     /** The floor goes up with each request that is forgotten. It may do so before the first request of the new boot arrives. */
@@ -172,7 +187,7 @@ class CrowdTest {
         Answer<ServiceRequest> refused = bench.client(BELLA)
                 .request(free(provider, new MessageId(1, boot, 1)))
                 .join();
-        assertEquals(MarketStatus.REQUEST_ID_TOO_OLD, refused.status());
+        assertEquals(Statuses.of(MarketStatus.REQUEST_ID_TOO_OLD), refused.status());
         for (int i = 3; i <= 10; i++) {
             closeForFree(provider, new MessageId(1, boot + MarketLimits.CLOSED_REQUESTS + i, 1));
         }
@@ -186,16 +201,17 @@ class CrowdTest {
     }
 
     private static PurchaseOrder free(Identity provider, MessageId id) {
-        return new PurchaseOrder(id, HAIRCUT, Optional.of(provider.id()), 0, List.of(), 0, ByteString.EMPTY);
+        return new PurchaseOrder(
+                id, HAIRCUT, Optional.of(provider.id()), 0, List.of(), 0, ByteString.EMPTY, Optional.empty());
     }
 
     @Test
     void suggestionsNobodyDecidesLapse() {
         done(bench.client(BELLA).suggest("longer leases"));
         List<Removal> heard = new ArrayList<>();
+        bench.client(BELLA).onRemovals(heard::add);
         bench.harness.advanceTo(START + MarketLimits.IDLE_MICROS);
         assertEquals(List.of(), done(bench.client(BORIS).suggestions(1)));
-        bench.client(BELLA).onRemovals(heard::add);
         assertEquals(List.of(new Removal(Removal.Kind.SUGGESTION, "1", BELLA.id())), heard);
     }
 }

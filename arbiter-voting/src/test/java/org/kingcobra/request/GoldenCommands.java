@@ -14,13 +14,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.request.MarketCommands.LookUpType;
 
 /** One example of every command as the client writes it. */
 final class GoldenCommands {
@@ -42,6 +43,9 @@ final class GoldenCommands {
         put(commands, "request", client -> client.request(order(Optional.of(SELLER))));
         put(commands, "request-anybody", client -> client.request(order(Optional.empty())));
         put(commands, "reply", client -> client.reply(REQUEST, 30, bytes("cut")));
+        put(commands, "decline", client -> client.decline(REQUEST, "closed"));
+        put(commands, "open-requests", client -> client.openRequests(TYPE));
+        commands.put("look-up-type", NamedRequest.payloadOf(new LookUpType(TYPE)));
         put(commands, "look-up", client -> client.lookUp(REQUEST));
         put(commands, "report", client -> client.report(complaint(Optional.of(REQUEST))));
         put(commands, "report-without-request", client -> client.report(complaint(Optional.empty())));
@@ -65,7 +69,8 @@ final class GoldenCommands {
 
     private static PurchaseOrder order(Optional<ClientId> provider) {
         List<CoinId> coins = List.of(new CoinId(1), new CoinId(300));
-        return new PurchaseOrder(MESSAGE, TYPE, provider, 30, coins, 7_200_000_000L, bytes("short, please"));
+        return new PurchaseOrder(
+                MESSAGE, TYPE, provider, 30, coins, 7_200_000_000L, bytes("short, please"), Optional.empty());
     }
 
     private static Complaint complaint(Optional<RequestId> about) {
@@ -111,7 +116,7 @@ final class GoldenCommands {
 
         @Override
         public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-            return submit(HostCommands.TAG, HostCommands.read(service, query));
+            return submit(service, query);
         }
 
         @Override

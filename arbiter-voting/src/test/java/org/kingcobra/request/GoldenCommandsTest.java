@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -16,9 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.MarketCommand.CommandCase;
+import org.kingcobra.bft.service.Declaration;
+import org.kingcobra.bft.service.Services;
 
 /** Signed commands are kept for ever as evidence: what their bytes mean must never change unnoticed. */
 class GoldenCommandsTest {
@@ -36,12 +35,16 @@ class GoldenCommandsTest {
     }
 
     @Test
-    void everyCommandThatThereIsHasAnExample() throws InvalidProtocolBufferException {
-        Set<CommandCase> missing = new TreeSet<>(Arrays.asList(CommandCase.values()));
-        missing.remove(CommandCase.COMMAND_NOT_SET);
-        for (ByteString command : commands.values()) {
-            missing.remove(MarketCommand.parseFrom(command).getCommandCase());
-        }
+    void everyCommandThatThereIsHasAnExample() {
+        Set<String> missing = Services.declarations(RequestService.mount(MarketBench.AUTHORITY.id())).stream()
+                .filter(declared ->
+                        declared.kind() == Declaration.Kind.COMMAND || declared.kind() == Declaration.Kind.QUERY)
+                .map(Declaration::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        assertFalse(missing.isEmpty());
+        commands.values()
+                .forEach(command -> missing.remove(
+                        NamedRequest.decode(command).orElseThrow().name()));
         assertEquals(Set.of(), missing);
     }
 
@@ -49,8 +52,10 @@ class GoldenCommandsTest {
     void everyExampleIsUnderstood() {
         MarketBench bench = MarketBench.withSally();
         commands.forEach((name, command) -> {
-            Reply reply = bench.harness.execute(MarketBench.BORIS, RequestService.TAG, command);
-            assertFalse(reply.is(HostStatus.MALFORMED_COMMAND), () -> name + ": " + reply.text());
+            Reply reply = bench.harness.execute(MarketBench.BORIS, NamedRequest.TAG, command);
+            assertFalse(
+                    reply.is(HostStatus.MALFORMED_COMMAND) || reply.is(HostStatus.UNKNOWN_REQUEST),
+                    () -> name + ": " + reply.text());
         });
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -13,13 +14,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
-import org.kingcobra.bft.Status;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -111,7 +114,7 @@ final class MarketBench {
     }
 
     MarketClient client(Identity who) {
-        return new MarketClient(new HarnessClient(harness, who));
+        return new MarketClient(harness.client(who));
     }
 
     RequestService market() {
@@ -170,11 +173,11 @@ final class MarketBench {
     }
 
     /** Does it and asserts that it is refused so, without a trace in ledger or market. */
-    void refused(Status status, Supplier<? extends CompletableFuture<? extends Answer<?>>> command) {
+    void refused(Enum<?> reason, Supplier<? extends CompletableFuture<? extends Answer<?>>> command) {
         SortedMap<String, Digest> before = roots();
         int eventsBefore = harness.events().size();
         Answer<?> answer = command.get().join();
-        assertEquals(status, answer.status(), answer.explanation());
+        assertEquals(Statuses.of(reason), answer.status(), answer.explanation());
         assertEquals(before, roots());
         assertEquals(eventsBefore, harness.events().size());
     }
@@ -186,6 +189,12 @@ final class MarketBench {
     static Reply done(Reply reply) {
         assertTrue(reply.isDone(), () -> reply.status() + " " + reply.text());
         return reply;
+    }
+
+    /** Executes a command several times in one envelope. */
+    void repeat(Identity who, int times, Command<?> command) {
+        harness.executeTogether(who, NamedRequest.TAG, Collections.nCopies(times, NamedRequest.payloadOf(command)))
+                .forEach(MarketBench::done);
     }
 
     /** Lets people do something in turn, under keys that cost nothing. */

@@ -23,8 +23,8 @@ class OrderMemoryTest {
     private final MarketBench bench = MarketBench.withSally();
     private final List<ByteString> disk = new ArrayList<>();
 
-    private HarnessClient program() {
-        HarnessClient client = new HarnessClient(bench.harness, BELLA);
+    private UnreliableClient program() {
+        UnreliableClient client = new UnreliableClient(bench.harness, BELLA);
         Purse.open(client, new ClientMemory() {
             @Override
             public List<ByteString> read() {
@@ -47,13 +47,13 @@ class OrderMemoryTest {
 
     @Test
     void aBuyerWhoseProgramStartsAgainAfterAnUnansweredOrderOrdersOnce() {
-        HarnessClient client = program();
+        UnreliableClient client = program();
         PurchaseOrder order = bench.haircut(1);
         client.losesAnswer = true;
         assertThrows(
                 CompletionException.class,
                 () -> new MarketClient(client).request(order).join());
-        HarnessClient restarted = program();
+        UnreliableClient restarted = program();
         assertEquals(7, new MacClient(restarted).coins().join().size());
         MarketClient.Settled settled =
                 new MarketClient(restarted).settle().join().get(0);
@@ -65,7 +65,7 @@ class OrderMemoryTest {
 
     @Test
     void anOrderThatWasNeverSentIsNotMadeLaterAndItsCoinsAreFree() {
-        HarnessClient client = program();
+        UnreliableClient client = program();
         MarketClient bella = new MarketClient(client);
         client.refusal = Optional.of(new GroupStoppedException("three replicas have stopped"));
         assertThrows(GroupStoppedException.class, () -> bella.request(bench.haircut(1)));
@@ -77,7 +77,7 @@ class OrderMemoryTest {
     /** The same order again meets a refusal: the first may be on its way. */
     @Test
     void anOrderWhoseOutcomeIsOpenKeepsItsCoins() {
-        HarnessClient client = program();
+        UnreliableClient client = program();
         MarketClient bella = new MarketClient(client);
         PurchaseOrder order = bench.haircut(1);
         client.losesAnswer = true;

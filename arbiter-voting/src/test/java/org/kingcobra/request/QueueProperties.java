@@ -19,10 +19,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.Status;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.request.QueueClient.ClaimedItem;
-import org.kingcobra.request.QueueClient.EnqueuedItem;
+import org.kingcobra.request.MarketCommands.ClaimedItem;
+import org.kingcobra.request.MarketCommands.EnqueuedItem;
 
 /** The replicated queue against an {@link ArrayDeque} that knows leases. */
 class QueueProperties {
@@ -126,9 +126,9 @@ class QueueProperties {
         }
     }
 
-    private static void met(Status status, Answer<?> answer) {
+    private static void met(MarketStatus status, Answer<?> answer) {
         Statistics.label("refusals").collect(status.name());
-        assertEquals(status, answer.status());
+        assertEquals(Statuses.of(status), answer.status());
     }
 
     @Provide

@@ -13,6 +13,10 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.Enqueue;
 
 class QueueTest {
     private final MarketBench bench = MarketBench.empty();
@@ -69,19 +73,22 @@ class QueueTest {
 
     @Test
     void aLeaseThatLapsedButWasNotYetSweptTakesNoAcknowledgement() {
-        done(bella.create("work", 3_000));
-        for (int i = 0; i < 300; i++) {
-            done(bella.enqueue("work", bytes("x")));
+        int each = MarketLimits.CLAIMS_PER_CLIENT;
+        int queues = 8; // Their leases end together, and need more work than one clock reading may do.
+        for (int i = 0; i < queues; i++) {
+            Identity worker = i == queues - 1 ? BORIS : ServiceHarness.identity("worker " + i);
+            done(bella.create("work" + i, each));
+            bench.repeat(BELLA, each, new Enqueue("work" + i, bytes("x")));
+            bench.repeat(worker, each, new ClaimItem("work" + i, 5));
         }
-        for (int i = 0; i < 150; i++) {
-            done(bella.claim("work", 5));
-            done(boris.claim("work", 5));
-        }
+        String last = "work" + (queues - 1);
         bench.harness.advanceTo(START + 5);
-        bench.refused(MarketStatus.LEASE_LAPSED, () -> boris.acknowledge("work", 300));
-        bench.harness.advanceTo(START + 6);
-        bench.refused(MarketStatus.ITEM_NOT_CLAIMED, () -> boris.acknowledge("work", 300));
-        assertEquals(1, done(bella.claim("work", 5)).item().number());
+        bench.refused(MarketStatus.LEASE_LAPSED, () -> boris.acknowledge(last, each));
+        for (int i = 1; i < queues; i++) {
+            bench.harness.advanceTo(START + 5 + i);
+        }
+        bench.refused(MarketStatus.ITEM_NOT_CLAIMED, () -> boris.acknowledge(last, each));
+        assertEquals(1, done(bella.claim(last, 5)).item().number());
     }
 
     @Test
@@ -135,8 +142,8 @@ class QueueTest {
         bench.refused(MarketStatus.MARKET_FULL, () -> bella.create("work", 1));
         bench.stakes.put(BELLA.id(), 1L);
         List<Removal> heard = new ArrayList<>();
-        done(bella.create("work", 1));
         bench.crowd(1, (somebody, i) -> somebody.onRemovals(heard::add));
+        done(bella.create("work", 1));
         assertEquals(List.of("q0"), heard.stream().map(Removal::name).toList());
         bench.refused(MarketStatus.QUEUE_UNKNOWN, () -> boris.enqueue("q0", bytes("x")));
     }

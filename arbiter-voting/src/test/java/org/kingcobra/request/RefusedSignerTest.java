@@ -17,7 +17,7 @@ class RefusedSignerTest {
     private final MarketBench bench = MarketBench.empty();
 
     private MacClient wallet(Identity who) {
-        return new MacClient(new HarnessClient(bench.harness, who));
+        return new MacClient(bench.harness.client(who));
     }
 
     @Test

@@ -27,7 +27,7 @@ class RequestArchitectureTest {
                             type -> type.getPackageName().startsWith("org.kingcobra")
                                     && !type.getPackageName()
                                             .matches(
-                                                    "org\\.kingcobra\\.(bft|bft\\.model|bft\\.state|mac|request|request\\.wire)")));
+                                                    "org\\.kingcobra\\.(bft|bft\\.model|bft\\.state|bft\\.schema|bft\\.service|mac|request)")));
 
     @ArchTest
     static final ArchRule TOUCHES_NO_THREAD_CLOCK_FILE_SOCKET_OR_CHANCE = noClasses()

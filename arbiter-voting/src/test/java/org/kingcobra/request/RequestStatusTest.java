@@ -30,7 +30,7 @@ class RequestStatusTest {
     private final MarketClient sally = bench.client(SALLY);
 
     @Test
-    void aRefusedClientGetsNothingWhateverSheAsksAndEverythingOnceReadmitted() {
+    void everyCommandOfARefusedClientIsRefusedUntilItIsReadmitted() {
         bench.refuse(BELLA);
         bench.refused(MarketStatus.SERVICE_REFUSED, () -> bella.request(order(MASSAGE, 1)));
         bench.refused(MarketStatus.SERVICE_REFUSED, () -> bella.topics().create("news"));
@@ -39,7 +39,7 @@ class RequestStatusTest {
         bench.refused(
                 MarketStatus.SERVICE_REFUSED,
                 () -> bella.report(new Complaint(SALLY.id(), Optional.empty(), List.of())));
-        bench.refused(MarketStatus.SERVICE_REFUSED, () -> bella.offers(HAIRCUT));
+        assertEquals(1, done(bella.offers(HAIRCUT)).size(), "a query is anonymous");
         bench.refuse(BELLA);
         bench.readmit(BELLA);
         bench.published(1);
@@ -59,8 +59,8 @@ class RequestStatusTest {
     void anIdThatWasUsedForSomethingElseIsRefused() {
         PurchaseOrder order = bench.haircut(1);
         done(bella.request(order));
-        PurchaseOrder changed =
-                new PurchaseOrder(order.message(), MASSAGE, Optional.empty(), 30, order.coins(), 0, ByteString.EMPTY);
+        PurchaseOrder changed = new PurchaseOrder(
+                order.message(), MASSAGE, Optional.empty(), 30, order.coins(), 0, ByteString.EMPTY, Optional.empty());
         bench.refused(MarketStatus.REQUEST_ID_ALREADY_USED, () -> bella.request(changed));
     }
 
@@ -154,7 +154,14 @@ class RequestStatusTest {
     void anIdFromTheFutureIsRefused() {
         long latest = (START + MarketLimits.BOOT_AHEAD_MICROS_MAX) / 1_000;
         PurchaseOrder order = new PurchaseOrder(
-                new MessageId(1, latest + 1, 1), HAIRCUT, Optional.empty(), 30, coins(1, 3), 0, ByteString.EMPTY);
+                new MessageId(1, latest + 1, 1),
+                HAIRCUT,
+                Optional.empty(),
+                30,
+                coins(1, 3),
+                0,
+                ByteString.EMPTY,
+                Optional.empty());
         bench.refused(MarketStatus.REQUEST_ID_AHEAD_OF_TIME, () -> bella.request(order));
         assertEquals(Long.toString(latest), bella.request(order).join().explanation());
     }
@@ -234,11 +241,19 @@ class RequestStatusTest {
     }
 
     private PurchaseOrder order(TypeId type, long price) {
-        return new PurchaseOrder(bench.nextId(BELLA), type, Optional.empty(), price, List.of(), 0, ByteString.EMPTY);
+        return new PurchaseOrder(
+                bench.nextId(BELLA), type, Optional.empty(), price, List.of(), 0, ByteString.EMPTY, Optional.empty());
     }
 
     private PurchaseOrder to(ClientId provider, long price, long timeFrame, List<CoinId> coins) {
         return new PurchaseOrder(
-                bench.nextId(BELLA), HAIRCUT, Optional.of(provider), price, coins, timeFrame, ByteString.EMPTY);
+                bench.nextId(BELLA),
+                HAIRCUT,
+                Optional.of(provider),
+                price,
+                coins,
+                timeFrame,
+                ByteString.EMPTY,
+                Optional.empty());
     }
 }

@@ -29,6 +29,12 @@ class TopicProperties {
         done(bench.client(BELLA).topics().create("a"));
         done(bench.client(BELLA).topics().create("b"));
         PUBLISHERS.forEach(reader -> done(bench.client(reader).topics().subscribe("a")));
+        List<List<TopicMessage>> pushed = new ArrayList<>();
+        for (Identity reader : PUBLISHERS) {
+            List<TopicMessage> heard = new ArrayList<>();
+            bench.client(reader).topics().onMessages("a", heard::add);
+            pushed.add(heard);
+        }
         List<String> published = new ArrayList<>();
         for (int i = 0; i < script.size(); i++) {
             TopicClient topics = bench.client(PUBLISHERS.get(script.get(i) % 3)).topics();
@@ -49,10 +55,6 @@ class TopicProperties {
             assertTrue(message.source().number() > before, "one publisher's operations rise");
             lastOf.put(message.source().client(), message.source().number());
         }
-        for (Identity reader : PUBLISHERS) {
-            List<TopicMessage> pushed = new ArrayList<>();
-            bench.client(reader).topics().onMessages("a", pushed::add);
-            assertEquals(fetched, pushed);
-        }
+        pushed.forEach(heard -> assertEquals(fetched, heard));
     }
 }

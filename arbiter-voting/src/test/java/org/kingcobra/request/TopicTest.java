@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.request.TopicClient.MessagePage;
+import org.kingcobra.request.MarketCommands.MessagePage;
 
 class TopicTest {
     private final MarketBench bench = MarketBench.empty();
@@ -24,10 +24,10 @@ class TopicTest {
     void aSubscriberHearsByPushWhatSheCanAlsoFetch() {
         done(bella.create("news"));
         assertEquals(1, done(boris.subscribe("news")));
-        done(bella.publish("news", bytes("rain")));
-        done(bella.publish("news", bytes("sun")));
         List<TopicMessage> pushed = new ArrayList<>();
         boris.onMessages("news", pushed::add);
+        done(bella.publish("news", bytes("rain")));
+        done(bella.publish("news", bytes("sun")));
         MessagePage page = done(boris.fetch("news", 1, 10));
         assertEquals(pushed, page.messages());
         assertEquals(

@@ -84,7 +84,8 @@ final class MarketAct {
                 PRICE,
                 List.of(coin.id()),
                 0,
-                ByteString.copyFromUtf8("please translate this"));
+                ByteString.copyFromUtf8("please translate this"),
+                Optional.empty());
         ServiceRequest request = await(market(buyer).request(order)).orThrow();
         scene.story().tell("%-9s orders from %s and pays %d into escrow", buyer, seller, PRICE);
         deliver(seller, buyer, request.id());

@@ -133,12 +133,15 @@ final class ServiceBugs {
                         "an item that was acknowledged still takes a place in its queue",
                         new Edit(
                                 REQUEST + "Queues",
-                                "queues.put(name, queue.get().oneLess(lease.get().item().body()));",
+                                "queues.replace(command.queue(), queue.without(item.body()));",
                                 "")),
                 bug(
                         "claimed-item-lost",
                         "an item that was claimed and not acknowledged does not come back",
-                        new Edit(REQUEST + "Queues", "ready.put(lapsed.get(), lease.item());", "")),
+                        new Edit(
+                                REQUEST + "Queues",
+                                "ready.put(end.position(), endLease(end.position(), call))",
+                                "endLease(end.position(), call)")),
                 bug(
                         "stage-never-ends",
                         "a panel that keeps silent is waited for again and again",

@@ -16,13 +16,12 @@ import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.CaseNotice;
 import org.kingcobra.arbiter.wire.DocketPage;
 import org.kingcobra.arbiter.wire.OpenCaseMessage;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.ReportProblem;
+import org.kingcobra.request.Complaint;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Size;
 
@@ -120,10 +119,8 @@ final class Citizen extends ServiceUser {
     }
 
     private void complain(List<RequestedOperation> envelope, ClientId accused) {
-        MarketCommand complaint = MarketCommand.newBuilder()
-                .setReportProblem(ReportProblem.newBuilder().setAccused(accused.key()))
-                .build();
-        ask(envelope, RequestService.TAG, complaint.toByteString(), Reader.NONE);
+        Complaint complaint = new Complaint(accused, Optional.empty(), List.of());
+        ask(envelope, NamedRequest.TAG, NamedRequest.payloadOf(complaint), Reader.NONE);
     }
 
     private void court(List<RequestedOperation> envelope, ByteString command) {

@@ -8,10 +8,12 @@ import java.util.TreeMap;
 import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterStatus;
 import org.kingcobra.arbiter.CaseStage;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.wire.Number;
+import org.kingcobra.request.ReportId;
 
 /** Who may complain of whom, and what became of it. */
 final class Complaints {
@@ -36,13 +38,13 @@ final class Complaints {
     Reply report(Hearings hearings, ClientId accused, ClientId signer, long nowMicros) {
         Complainant complainant = complainants.computeIfAbsent(signer, unused -> new Complainant());
         if (complainant.isRefused()) {
-            return Reply.refused(MarketStatus.SERVICE_REFUSED);
+            return new RefusedException(MarketStatus.SERVICE_REFUSED).reply();
         }
         if (accused.equals(signer)) {
-            return Reply.refused(MarketStatus.ACCUSES_HERSELF);
+            return new RefusedException(MarketStatus.ACCUSES_HERSELF).reply();
         }
         if (!complainant.mayReport(nowMicros)) {
-            return Reply.refused(MarketStatus.QUOTA_EXHAUSTED);
+            return new RefusedException(MarketStatus.QUOTA_EXHAUSTED).reply();
         }
         Optional<CourtCase> known = hearings.open().values().stream()
                 .filter(one -> one.accused().equals(accused) && one.isOf(signer))
@@ -55,7 +57,7 @@ final class Complaints {
         complainant.report(nowMicros);
         known.orElseGet(() -> hearings.begin(new CourtCase(++cases, accused, signer), nowMicros))
                 .complain();
-        return Reply.done(Number.newBuilder().setNumber(++reports).build().toByteString());
+        return Reply.done(RecordCodec.of(ReportId.class).encode(new ReportId(++reports)));
     }
 
     private static Optional<ArbiterStatus> refusalToJoin(CourtCase known) {

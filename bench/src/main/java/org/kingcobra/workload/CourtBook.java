@@ -13,12 +13,12 @@ import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.wire.ArbiterCommand;
 import org.kingcobra.arbiter.wire.OpenContribution;
 import org.kingcobra.arbiter.wire.OpenVote;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.wire.MarketCommand;
+import org.kingcobra.request.Complaint;
 
 /** The court written a second time: complaints that the market takes, and what the arbiters do about them. */
 final class CourtBook {
@@ -63,7 +63,10 @@ final class CourtBook {
         nowMicros = command.agreedTimeMicros();
         try {
             return switch (service) {
-                case RequestService.TAG -> market(MarketCommand.parseFrom(command.payload()), command.client());
+                case NamedRequest.TAG ->
+                    NamedRequest.decode(command.payload(), Complaint.class)
+                            .map(complaint ->
+                                    complaints.report(hearings, complaint.accused(), command.client(), nowMicros));
                 case ArbiterService.TAG -> court(ArbiterCommand.parseFrom(command.payload()), command.client());
                 default -> Optional.empty();
             };
@@ -75,13 +78,6 @@ final class CourtBook {
     void onTime(long agreedTimeMicros) {
         nowMicros = agreedTimeMicros;
         hearings.onTime(nowMicros);
-    }
-
-    private Optional<Reply> market(MarketCommand command, ClientId signer) {
-        return command.hasReportProblem()
-                ? Optional.of(complaints.report(
-                        hearings, new ClientId(command.getReportProblem().getAccused()), signer, nowMicros))
-                : Optional.empty();
     }
 
     private Optional<Reply> court(ArbiterCommand command, ClientId signer) {

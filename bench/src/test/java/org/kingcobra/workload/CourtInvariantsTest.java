@@ -20,6 +20,7 @@ import org.kingcobra.arbiter.OpenCase;
 import org.kingcobra.arbiter.Verdict;
 import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.arbiter.tally.Judgement.Reason;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
@@ -32,9 +33,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.request.Complaint;
 import org.kingcobra.request.RequestService;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.ReportProblem;
 import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Violations;
 
@@ -62,10 +62,8 @@ class CourtInvariantsTest {
     void aStrangerIsAccusedAndFourArbitersMayJudge() {
         pass(1);
         ARBITERS.forEach(arbiter -> order(AUTHORITY, ArbiterCommands.enrol(arbiter.id())));
-        MarketCommand complaint = MarketCommand.newBuilder()
-                .setReportProblem(ReportProblem.newBuilder().setAccused(BOB.id().key()))
-                .build();
-        order(ALICE, RequestService.TAG, complaint.toByteString(), complaint.toByteString());
+        ByteString complaint = NamedRequest.payloadOf(new Complaint(BOB.id(), Optional.empty(), List.of()));
+        order(ALICE, NamedRequest.TAG, complaint, complaint);
     }
 
     private void order(Identity who, ByteString command) {
@@ -187,11 +185,8 @@ class CourtInvariantsTest {
 
     @Test
     void aCaseThatNobodyReportedIsFound() {
-        MarketCommand complaint = MarketCommand.newBuilder()
-                .setReportProblem(
-                        ReportProblem.newBuilder().setAccused(AUTHORITY.id().key()))
-                .build();
-        order(ALICE, RequestService.TAG, complaint.toByteString(), ByteString.copyFromUtf8("?"));
+        ByteString complaint = NamedRequest.payloadOf(new Complaint(AUTHORITY.id(), Optional.empty(), List.of()));
+        order(ALICE, NamedRequest.TAG, complaint, ByteString.copyFromUtf8("?"));
         assertEquals(List.of("I10"), found());
     }
 }

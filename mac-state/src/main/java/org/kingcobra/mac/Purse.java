@@ -16,9 +16,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientMemory;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.mac.wire.PurseEntry;
@@ -136,9 +139,30 @@ public final class Purse {
         unanswered(service)
                 .forEach((number, command) -> settling.add(
                         submit(client, number, service, command).thenApply(reply -> outcome.apply(command, reply))));
-        return CompletableFuture.allOf(settling.toArray(CompletableFuture[]::new))
+        return all(settling);
+    }
+
+    /** As {@link #send(Client, int, Collection, ByteString)}, for a typed service that executes an equal command only once. */
+    public <R> CompletableFuture<Answer<R>> send(Client client, Collection<CoinId> coins, Command<R> command) {
+        return send(client, NamedRequest.TAG, coins, NamedRequest.payloadOf(command))
+                .thenApply(reply -> NamedRequest.answer(command, reply));
+    }
+
+    /** As {@link #settle(Client, int, BiFunction)}, for the typed commands of one class. */
+    public <C extends Command<R>, R, T> CompletableFuture<List<T>> settle(
+            Client client, Class<C> type, BiFunction<C, Answer<R>, T> outcome) {
+        List<CompletableFuture<T>> settling = new ArrayList<>();
+        unanswered(NamedRequest.TAG)
+                .forEach((number, payload) -> NamedRequest.decode(payload, type)
+                        .ifPresent(command -> settling.add(submit(client, number, NamedRequest.TAG, payload)
+                                .thenApply(reply -> outcome.apply(command, NamedRequest.answer(command, reply))))));
+        return all(settling);
+    }
+
+    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(
-                        unused -> settling.stream().map(CompletableFuture::join).toList());
+                        unused -> futures.stream().map(CompletableFuture::join).toList());
     }
 
     private CompletableFuture<Reply> submit(Client client, long number, int service, ByteString command) {

@@ -8,6 +8,7 @@ import static org.kingcobra.bench.cost.MarketCosts.START_MICROS;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -22,6 +23,7 @@ import org.kingcobra.arbiter.Seals;
 import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
@@ -34,10 +36,9 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.RequestService;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.ReportProblem;
 
 /** The arbiters' rows: Eve complains as often as she can, of every provider, with evidence that takes long to check. */
 public final class ArbiterCosts {
@@ -76,14 +77,14 @@ public final class ArbiterCosts {
     public static final ServiceCosts COMMANDS = service("arbiters", RULES)
             .add("report, empty", replica -> {
                 fullDocket(replica);
-                return commands(RequestService.TAG, MANY, i -> report(stranger(i), List.of()));
+                return commands(NamedRequest.TAG, MANY, i -> report(stranger(i), List.of()));
             })
             .add("report with evidence", replica -> {
                 begin(replica);
                 List<ByteString> evidence = Collections.nCopies(
                         MarketLimits.EVIDENCE_PIECES,
                         ArbiterCommands.attachment(ReplicaFaultVerifier.KIND, evidence()));
-                return commands(RequestService.TAG, MANY, i -> report(stranger(i), evidence));
+                return commands(NamedRequest.TAG, MANY, i -> report(stranger(i), evidence));
             })
             .add("submit words", replica -> {
                 complain(replica, EVE, BOB.id());
@@ -126,7 +127,7 @@ public final class ArbiterCosts {
                 begin(replica);
                 List<ByteString> evidence = List.of(
                         ArbiterCommands.attachment(ReplicaFaultVerifier.KIND, ByteString.copyFrom(new byte[16_000])));
-                replica.execute(EVE, RequestService.TAG, report(BOB.id(), evidence));
+                replica.execute(EVE, NamedRequest.TAG, report(BOB.id(), evidence));
                 return commands(ArbiterService.TAG, MANY, i -> ArbiterCommands.readVerdict(FIRST));
             })
             .add("enrol, lift a sentence", replica -> {
@@ -195,7 +196,7 @@ public final class ArbiterCosts {
         if (replica.agreedTimeMicros() == 0) {
             begin(replica);
         }
-        replica.execute(complainant, RequestService.TAG, report(accused, List.of()));
+        replica.execute(complainant, NamedRequest.TAG, report(accused, List.of()));
     }
 
     /** Of keys that cost nothing. */
@@ -222,11 +223,7 @@ public final class ArbiterCosts {
     }
 
     private static ByteString report(ClientId accused, List<ByteString> evidence) {
-        return MarketCommand.newBuilder()
-                .setReportProblem(
-                        ReportProblem.newBuilder().setAccused(accused.key()).addAllEvidence(evidence))
-                .build()
-                .toByteString();
+        return NamedRequest.payloadOf(new Complaint(accused, Optional.empty(), evidence));
     }
 
     /** Two answers of a replica, whose signatures verify, and which contradict nothing. */

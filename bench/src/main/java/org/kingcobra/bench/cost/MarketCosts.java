@@ -1,43 +1,50 @@
 package org.kingcobra.bench.cost;
 
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.request.MarketCommands.Acknowledge;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.CreateQueue;
+import org.kingcobra.request.MarketCommands.CreateTopic;
+import org.kingcobra.request.MarketCommands.DecideSuggestion;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteQueue;
+import org.kingcobra.request.MarketCommands.DeleteTopic;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.Enqueue;
+import org.kingcobra.request.MarketCommands.FetchMessages;
+import org.kingcobra.request.MarketCommands.ListOffers;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
+import org.kingcobra.request.MarketCommands.ListSuggestions;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.MakeSuggestion;
+import org.kingcobra.request.MarketCommands.PublishMessage;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.Subscribe;
+import org.kingcobra.request.MarketCommands.Unsubscribe;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.MessageId;
+import org.kingcobra.request.PurchaseOrder;
+import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
-import org.kingcobra.request.wire.Acknowledge;
-import org.kingcobra.request.wire.Claim;
-import org.kingcobra.request.wire.CreateQueue;
-import org.kingcobra.request.wire.CreateTopic;
-import org.kingcobra.request.wire.DecideSuggestion;
-import org.kingcobra.request.wire.DefineType;
-import org.kingcobra.request.wire.DeleteQueue;
-import org.kingcobra.request.wire.DeleteTopic;
-import org.kingcobra.request.wire.DeleteType;
-import org.kingcobra.request.wire.DeregisterOffer;
-import org.kingcobra.request.wire.Enqueue;
-import org.kingcobra.request.wire.FetchMessages;
-import org.kingcobra.request.wire.ListOffers;
-import org.kingcobra.request.wire.ListSuggestions;
-import org.kingcobra.request.wire.LookUpRequest;
-import org.kingcobra.request.wire.MakeSuggestion;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.MessageStamp;
-import org.kingcobra.request.wire.PublishMessage;
-import org.kingcobra.request.wire.PublishReply;
-import org.kingcobra.request.wire.PublishRequest;
-import org.kingcobra.request.wire.RegisterOffer;
-import org.kingcobra.request.wire.RequestKey;
-import org.kingcobra.request.wire.Subscribe;
-import org.kingcobra.request.wire.Unsubscribe;
+import org.kingcobra.request.TypeId;
 
 /** The market's rows: Eve asks for as much as she can, where others have taken all places before her. */
 public final class MarketCosts {
@@ -63,9 +70,7 @@ public final class MarketCosts {
             })
             .add("delete type", replica -> {
                 asked(replica, EVE, 64, i -> type(1 + i));
-                return commands(
-                        MANY,
-                        i -> command().setDeleteType(DeleteType.newBuilder().setType(1 + i)));
+                return commands(MANY, i -> new DeleteType(new TypeId(1 + i)));
             })
             .add("offer, all taken", replica -> {
                 asked(replica, BOB, 64, i -> type(1 + i));
@@ -79,16 +84,11 @@ public final class MarketCosts {
             .add("withdraw offer", replica -> {
                 asked(replica, EVE, 64, i -> type(1 + i));
                 asked(replica, EVE, 64, i -> offer(1 + i));
-                return commands(
-                        MANY,
-                        i -> command()
-                                .setDeregisterOffer(DeregisterOffer.newBuilder().setType(1 + i)));
+                return commands(MANY, i -> new WithdrawOffer(new TypeId(1 + i)));
             })
             .add("list offers", replica -> {
                 sellers(replica);
-                return commands(
-                        MANY,
-                        i -> command().setListOffers(ListOffers.newBuilder().setType(TYPE)));
+                return commands(MANY, i -> new ListOffers(new TypeId(TYPE), Optional.empty()));
             })
             .add("order from anybody", replica -> {
                 sellers(replica);
@@ -108,75 +108,68 @@ public final class MarketCosts {
                 asked(replica, BOB, 1, i -> type(TYPE));
                 asked(replica, EVE, 1, i -> offer(TYPE));
                 asked(replica, BOB, 256, i -> order(i, 0, ByteString.EMPTY));
-                return commands(
-                        256,
-                        i -> command()
-                                .setPublishReply(PublishReply.newBuilder()
-                                        .setRequest(bobs(i))
-                                        .setBody(LARGE)));
+                return commands(256, i -> new ReplyToRequest(bobs(i), 0, LARGE));
+            })
+            .add("decline", replica -> {
+                asked(replica, BOB, 1, i -> type(TYPE));
+                asked(replica, EVE, 1, i -> offer(TYPE));
+                asked(replica, BOB, 256, i -> order(i, 0, LARGE));
+                return commands(MANY, i -> new DeclineRequest(bobs(i), "sold out"));
+            })
+            .add("list open requests", replica -> {
+                asked(replica, BOB, 1, i -> type(TYPE));
+                asked(replica, EVE, 1, i -> offer(TYPE));
+                crowd(replica, MarketLimits.OPEN_REQUESTS_PER_PROVIDER, 256, i -> order(i, 0, ByteString.EMPTY));
+                return commands(MANY, i -> new ListOpenRequests(new TypeId(TYPE), EVE.id()));
+            })
+            .add("malformed", replica -> {
+                ByteString noName = new NamedRequest("market.CreateTopic", ByteString.EMPTY).encode();
+                return new Asked(EVE, NamedRequest.TAG, Collections.nCopies(MANY, noName));
             })
             .add("look up", replica -> {
                 asked(replica, BOB, 1, i -> type(TYPE));
                 asked(replica, EVE, 1, i -> offer(TYPE));
                 asked(replica, BOB, 1, i -> order(i, 0, LARGE));
-                return commands(
-                        MANY,
-                        i -> command()
-                                .setLookUpRequest(LookUpRequest.newBuilder().setRequest(bobs(0))));
+                return commands(MANY, i -> new LookUpRequest(bobs(0)));
             })
             .add("create topic, all taken", replica -> {
-                crowd(replica, MarketLimits.TOPICS, MarketLimits.TOPICS_PER_CLIENT, i -> topic("t" + i));
-                return commands(MANY, i -> topic("eve" + i));
+                crowd(replica, MarketLimits.TOPICS, MarketLimits.TOPICS_PER_CLIENT, i -> new CreateTopic("t" + i));
+                return commands(MANY, i -> new CreateTopic("eve" + i));
             })
             .add("delete topic", replica -> {
-                asked(replica, EVE, 64, i -> topic("t" + i));
+                asked(replica, EVE, 64, i -> new CreateTopic("t" + i));
                 for (int topic = 0; topic < 64; topic++) {
                     String name = "t" + topic;
-                    asked(replica, BOB, MarketLimits.RETAINED_MESSAGES, i -> message(name, ByteString.EMPTY));
+                    asked(
+                            replica,
+                            BOB,
+                            MarketLimits.RETAINED_MESSAGES,
+                            i -> new PublishMessage(name, ByteString.EMPTY));
                 }
-                return commands(
-                        64,
-                        i -> command().setDeleteTopic(DeleteTopic.newBuilder().setTopic("t" + i)));
+                return commands(64, i -> new DeleteTopic("t" + i));
             })
             .add("publish", replica -> {
-                asked(replica, EVE, 1, i -> topic("t"));
-                return commands(MANY, i -> message("t", ByteString.EMPTY));
+                asked(replica, EVE, 1, i -> new CreateTopic("t"));
+                return commands(MANY, i -> new PublishMessage("t", ByteString.EMPTY));
             })
             .add("publish, large", replica -> {
-                asked(replica, EVE, 64, i -> topic("t" + i));
-                return commands(1_000, i -> message("t" + i % 64, LARGE));
+                asked(replica, EVE, 64, i -> new CreateTopic("t" + i));
+                return commands(1_000, i -> new PublishMessage("t" + i % 64, LARGE));
             })
             .add("subscribe, all taken", replica -> {
                 subscribers(replica);
-                return commands(
-                        MANY, i -> command().setSubscribe(Subscribe.newBuilder().setTopic("t" + i % 256)));
+                return commands(MANY, i -> new Subscribe("t" + i % 256));
             })
             .add("unsubscribe", replica -> {
-                asked(replica, BOB, 64, i -> topic("t" + i));
-                asked(
-                        replica,
-                        EVE,
-                        64,
-                        i -> command().setSubscribe(Subscribe.newBuilder().setTopic("t" + i)));
-                return commands(
-                        MANY,
-                        i -> command().setUnsubscribe(Unsubscribe.newBuilder().setTopic("t" + i)));
+                asked(replica, BOB, 64, i -> new CreateTopic("t" + i));
+                asked(replica, EVE, 64, i -> new Subscribe("t" + i));
+                return commands(MANY, i -> new Unsubscribe("t" + i));
             })
             .add("fetch", replica -> {
-                asked(replica, EVE, 1, i -> topic("t"));
-                asked(
-                        replica,
-                        EVE,
-                        1,
-                        i -> command().setSubscribe(Subscribe.newBuilder().setTopic("t")));
-                asked(replica, BOB, MarketLimits.RETAINED_MESSAGES, i -> message("t", ByteString.EMPTY));
-                return commands(
-                        MANY,
-                        i -> command()
-                                .setFetchMessages(FetchMessages.newBuilder()
-                                        .setTopic("t")
-                                        .setFromNumber(1)
-                                        .setMost(MarketLimits.FETCH_MESSAGES)));
+                asked(replica, EVE, 1, i -> new CreateTopic("t"));
+                asked(replica, EVE, 1, i -> new Subscribe("t"));
+                asked(replica, BOB, MarketLimits.RETAINED_MESSAGES, i -> new PublishMessage("t", ByteString.EMPTY));
+                return commands(MANY, i -> new FetchMessages("t", 1, MarketLimits.FETCH_MESSAGES));
             })
             .add("create queue, all taken", replica -> {
                 crowd(replica, MarketLimits.QUEUES, MarketLimits.QUEUES_PER_CLIENT, i -> queue("q" + i));
@@ -186,30 +179,24 @@ public final class MarketCosts {
                 asked(replica, EVE, 16, i -> queue("q" + i));
                 for (int queue = 0; queue < 16; queue++) {
                     String name = "q" + queue;
-                    asked(replica, BOB, 512, i -> item(name, ByteString.EMPTY));
+                    asked(replica, BOB, 512, i -> new Enqueue(name, ByteString.EMPTY));
                 }
-                return commands(
-                        16,
-                        i -> command().setDeleteQueue(DeleteQueue.newBuilder().setQueue("q" + i)));
+                return commands(16, i -> new DeleteQueue("q" + i));
             })
             .add("enqueue", replica -> {
                 asked(replica, EVE, 16, i -> queue("q" + i));
-                return commands(MANY, i -> item("q" + i % 16, ByteString.EMPTY));
+                return commands(MANY, i -> new Enqueue("q" + i % 16, ByteString.EMPTY));
             })
             .add("claim", replica -> {
                 asked(replica, EVE, 1, i -> queue("q"));
-                asked(replica, BOB, 512, i -> item("q", ByteString.EMPTY));
+                asked(replica, BOB, 512, i -> new Enqueue("q", ByteString.EMPTY));
                 return commands(MANY, i -> claim());
             })
             .add("acknowledge", replica -> {
                 asked(replica, EVE, 1, i -> queue("q"));
-                asked(replica, BOB, 256, i -> item("q", ByteString.EMPTY));
+                asked(replica, BOB, 256, i -> new Enqueue("q", ByteString.EMPTY));
                 asked(replica, EVE, 256, i -> claim());
-                return commands(
-                        MANY,
-                        i -> command()
-                                .setAcknowledge(
-                                        Acknowledge.newBuilder().setQueue("q").setNumber(1 + i)));
+                return commands(MANY, i -> new Acknowledge("q", 1 + i));
             })
             .add("suggest, all taken", replica -> {
                 crowd(
@@ -221,7 +208,7 @@ public final class MarketCosts {
             })
             .add("decide suggestion", replica -> {
                 asked(replica, MINT, MarketLimits.OPEN_SUGGESTIONS_PER_CLIENT, i -> suggestion());
-                return new Asked(MINT, RequestService.TAG, payloads(1_000, MarketCosts::decision));
+                return new Asked(MINT, NamedRequest.TAG, payloads(1_000, MarketCosts::decision));
             })
             .add("list suggestions", replica -> {
                 crowd(
@@ -229,77 +216,45 @@ public final class MarketCosts {
                         MarketLimits.OPEN_SUGGESTIONS,
                         MarketLimits.OPEN_SUGGESTIONS_PER_CLIENT,
                         i -> suggestion());
-                return commands(
-                        MANY,
-                        i -> command()
-                                .setListSuggestions(ListSuggestions.newBuilder().setFromNumber(1)));
+                return commands(MANY, i -> new ListSuggestions(1));
             });
 
     private MarketCosts() {}
 
-    private static MarketCommand.Builder command() {
-        return MarketCommand.newBuilder();
+    private static DefineType type(int type) {
+        return new DefineType(new TypeId(type), "type", Optional.empty());
     }
 
-    private static MarketCommand.Builder type(int type) {
-        return command().setDefineType(DefineType.newBuilder().setType(type).setName("type"));
+    private static RegisterOffer offer(int type) {
+        return new RegisterOffer(new TypeId(type), "offer", 0, 0, Optional.empty());
     }
 
-    private static MarketCommand.Builder offer(int type) {
-        return command()
-                .setRegisterOffer(RegisterOffer.newBuilder().setType(type).setName("offer"));
+    private static PurchaseOrder order(int number, int price, ByteString body) {
+        List<CoinId> coins = IntStream.range(0, price)
+                .mapToObj(i -> new CoinId(1 + 256L * number + i))
+                .toList();
+        return new PurchaseOrder(
+                bobs(number).message(), new TypeId(TYPE), Optional.empty(), price, coins, 0, body, Optional.empty());
     }
 
-    private static MarketCommand.Builder order(int number, int coins, ByteString body) {
-        PublishRequest.Builder order = PublishRequest.newBuilder()
-                .setMessage(stamp(number))
-                .setType(TYPE)
-                .setPrice(coins)
-                .setBody(body);
-        IntStream.range(0, coins).forEach(i -> order.addCoins(1 + 256L * number + i));
-        return command().setPublishRequest(order);
+    private static RequestId bobs(int number) {
+        return new RequestId(BOB.id(), new MessageId(0, 1, 1 + number));
     }
 
-    private static MessageStamp.Builder stamp(int number) {
-        return MessageStamp.newBuilder().setBootEpochMillis(1).setCounter(1 + number);
+    private static CreateQueue queue(String name) {
+        return new CreateQueue(name, MarketLimits.QUEUE_ITEMS);
     }
 
-    private static RequestKey.Builder bobs(int number) {
-        return RequestKey.newBuilder().setBuyer(BOB.id().key()).setMessage(stamp(number));
+    private static ClaimItem claim() {
+        return new ClaimItem("q", MarketLimits.LEASE_MICROS_MAX);
     }
 
-    private static MarketCommand.Builder topic(String name) {
-        return command().setCreateTopic(CreateTopic.newBuilder().setTopic(name));
+    private static MakeSuggestion suggestion() {
+        return new MakeSuggestion("x".repeat(MarketLimits.SUGGESTION_CHARACTERS));
     }
 
-    private static MarketCommand.Builder message(String topic, ByteString body) {
-        return command()
-                .setPublishMessage(PublishMessage.newBuilder().setTopic(topic).setBody(body));
-    }
-
-    private static MarketCommand.Builder queue(String name) {
-        return command()
-                .setCreateQueue(CreateQueue.newBuilder().setQueue(name).setCapacityItems(MarketLimits.QUEUE_ITEMS));
-    }
-
-    private static MarketCommand.Builder item(String queue, ByteString body) {
-        return command().setEnqueue(Enqueue.newBuilder().setQueue(queue).setBody(body));
-    }
-
-    private static MarketCommand.Builder claim() {
-        return command().setClaim(Claim.newBuilder().setQueue("q").setLeaseMicros(MarketLimits.LEASE_MICROS_MAX));
-    }
-
-    private static MarketCommand.Builder suggestion() {
-        return command()
-                .setMakeSuggestion(MakeSuggestion.newBuilder().setText("x".repeat(MarketLimits.SUGGESTION_CHARACTERS)));
-    }
-
-    private static MarketCommand.Builder decision(int number) {
-        return command()
-                .setDecideSuggestion(DecideSuggestion.newBuilder()
-                        .setNumber(1 + number)
-                        .setReason("x".repeat(MarketLimits.SUGGESTION_CHARACTERS)));
+    private static DecideSuggestion decision(int number) {
+        return new DecideSuggestion(1 + number, false, "x".repeat(MarketLimits.SUGGESTION_CHARACTERS));
     }
 
     /** Many who sell one thing for nothing. */
@@ -311,17 +266,17 @@ public final class MarketCosts {
     private static void subscribers(ServiceHarness replica) {
         for (int owner = 0; owner < 4; owner++) {
             int first = 64 * owner;
-            asked(replica, Identities.wellKnown("costs owner " + owner), 64, i -> topic("t" + (first + i)));
+            asked(replica, Identities.wellKnown("costs owner " + owner), 64, i -> new CreateTopic("t" + (first + i)));
         }
         crowd(
                 replica,
                 MarketLimits.SUBSCRIPTIONS,
                 MarketLimits.SUBSCRIPTIONS_PER_CLIENT,
-                i -> command().setSubscribe(Subscribe.newBuilder().setTopic("t" + i % 256)));
+                i -> new Subscribe("t" + i % 256));
     }
 
     /** Lets as many people as it takes do something so many times, each as often as one may. */
-    private static void crowd(ServiceHarness replica, int times, int each, IntFunction<MarketCommand.Builder> command) {
+    private static void crowd(ServiceHarness replica, int times, int each, IntFunction<Request<?>> command) {
         for (int first = 0; first < times; first += each) {
             int offset = first;
             Identity somebody = Identities.wellKnown("costs somebody " + first / each);
@@ -329,23 +284,22 @@ public final class MarketCosts {
         }
     }
 
-    private static void asked(
-            ServiceHarness replica, Identity who, int times, IntFunction<MarketCommand.Builder> command) {
+    private static void asked(ServiceHarness replica, Identity who, int times, IntFunction<Request<?>> command) {
         if (replica.agreedTimeMicros() == 0) {
             replica.advanceTo(START_MICROS);
         }
-        replica.executeTogether(who, RequestService.TAG, payloads(times, command));
+        replica.executeTogether(who, NamedRequest.TAG, payloads(times, command));
     }
 
-    private static Asked commands(int count, IntFunction<MarketCommand.Builder> command) {
+    private static Asked commands(int count, IntFunction<Request<?>> command) {
         int bytes = payloads(1, command).get(0).size() + 8; // numbers grow
         return new Asked(
-                EVE, RequestService.TAG, payloads(Math.min(count, ServiceCosts.timesInAnEnvelope(bytes)), command));
+                EVE, NamedRequest.TAG, payloads(Math.min(count, ServiceCosts.timesInAnEnvelope(bytes)), command));
     }
 
-    private static List<ByteString> payloads(int count, IntFunction<MarketCommand.Builder> command) {
+    private static List<ByteString> payloads(int count, IntFunction<Request<?>> command) {
         return IntStream.range(0, count)
-                .mapToObj(i -> command.apply(i).build().toByteString())
+                .mapToObj(i -> NamedRequest.payloadOf(command.apply(i)))
                 .toList();
     }
 }

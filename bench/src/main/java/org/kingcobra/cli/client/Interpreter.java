@@ -22,15 +22,19 @@ import java.util.stream.Stream;
 import org.kingcobra.arbiter.Claim;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.ExactCoins;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.MacClient;
@@ -40,12 +44,14 @@ import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.wire.MintReply;
 import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
-import org.kingcobra.request.MarketCommands;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.PurchaseOrder;
+import org.kingcobra.request.ReportId;
 import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
 import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
@@ -80,6 +86,10 @@ final class Interpreter {
      * @param text the answer if all goes well, before the {@link #result}
      */
     record Plan(int service, ByteString payload, String text) {
+        Plan(Command<?> command, String text) {
+            this(NamedRequest.TAG, NamedRequest.payloadOf(command), text);
+        }
+
         static Plan answered(String text) {
             return new Plan(0, ByteString.EMPTY, text);
         }
@@ -102,10 +112,7 @@ final class Interpreter {
                         Long.toString(ask(ledger.balance(words.isEmpty() ? client.id() : names.key(words.get(0))))));
             case TRAIL -> trail(words);
             case DEFINE ->
-                new Plan(
-                        RequestService.TAG,
-                        MarketCommands.defineType(type(words), words.get(1)),
-                        "defined=" + words.get(1));
+                new Plan(new DefineType(type(words), words.get(1), Optional.empty()), "defined=" + words.get(1));
             case OFFER -> offer(words);
             case OFFERS ->
                 Plan.answered(offers(type(words))
@@ -144,7 +151,11 @@ final class Interpreter {
     private static String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);
-            case REPORT -> " report=" + MarketCommands.reported(reply).orThrow().number();
+            case REPORT ->
+                " report="
+                        + Answer.of(reply, RecordCodec.of(ReportId.class))
+                                .orThrow()
+                                .number();
             case EXECUTE, READ -> TextReply.quoted(reply.result());
             default -> "";
         };
@@ -207,7 +218,7 @@ final class Interpreter {
 
     private List<MacCoin> coinsWorth(long amount) {
         List<MacCoin> first = amount == 0 ? List.of() : ask(ledger.coinsWorth(amount));
-        return CoinSelection.exactly(amount, first, MacCoin::denomination)
+        return ExactCoins.exactly(amount, first, MacCoin::denomination)
                 .orElseGet(() -> select(amount, ask(ledger.coins())));
     }
 
@@ -216,7 +227,7 @@ final class Interpreter {
         if (balance < amount) {
             throw new RefusedException("BALANCE_TOO_LOW needs " + amount + ", has " + balance);
         }
-        return CoinSelection.exactly(amount, coins, MacCoin::denomination)
+        return ExactCoins.exactly(amount, coins, MacCoin::denomination)
                 .orElseThrow(() -> new RefusedException(
                         "NO_EXACT_COINS no coins add up to " + amount + ", and the ledger gives no change"));
     }
@@ -238,8 +249,7 @@ final class Interpreter {
         long price = number("a price", words.get(2), 0);
         long micros = TimeUnit.SECONDS.toMicros(number("a time frame in seconds", words.get(3), 1));
         return new Plan(
-                RequestService.TAG,
-                MarketCommands.offer(type(words), words.get(1), price, micros),
+                new RegisterOffer(type(words), words.get(1), price, micros, Optional.empty()),
                 "offered=" + words.get(1) + " price=" + price);
     }
 
@@ -263,9 +273,7 @@ final class Interpreter {
                 client.id().key().asReadOnlyByteBuffer().getInt(), clockMillis.getAsLong(), requests.incrementAndGet());
         List<CoinId> coins = coinsWorth(offer.price()).stream().map(MacCoin::id).toList();
         return new Plan(
-                RequestService.TAG,
-                MarketCommands.request(
-                        PurchaseOrder.accepting(offer, message, coins, ByteString.copyFromUtf8(words.get(2)))),
+                PurchaseOrder.accepting(offer, message, coins, ByteString.copyFromUtf8(words.get(2))),
                 "request=" + names.name(new RequestId(client.id(), message)) + " provider="
                         + names.name(offer.provider()) + " price=" + offer.price());
     }
@@ -276,10 +284,7 @@ final class Interpreter {
 
     private static Plan reply(ServiceRequest request, String goods) {
         long price = request.terms().price();
-        return new Plan(
-                RequestService.TAG,
-                MarketCommands.reply(request.id(), price, ByteString.copyFromUtf8(goods)),
-                "earned=" + price);
+        return new Plan(new ReplyToRequest(request.id(), price, ByteString.copyFromUtf8(goods)), "earned=" + price);
     }
 
     private Plan show(ServiceRequest request) {
@@ -304,8 +309,7 @@ final class Interpreter {
                     "CLAIM_NOT_SUPPORTED the request is " + request.state() + ", and arbiters may fine a false claim");
         }
         Complaint complaint = new Complaint(request.provider(), Optional.of(request.id()), List.of(claim.attachment()));
-        return new Plan(
-                RequestService.TAG, MarketCommands.report(complaint), "accused=" + names.name(request.provider()));
+        return new Plan(complaint, "accused=" + names.name(request.provider()));
     }
 
     private Plan administer(ByteString command, String text) {

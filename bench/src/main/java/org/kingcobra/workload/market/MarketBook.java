@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
@@ -21,12 +23,13 @@ import org.kingcobra.mac.wire.Hold;
 import org.kingcobra.mac.wire.HoldReply;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Slip;
-import org.kingcobra.request.MessageId;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
-import org.kingcobra.request.wire.MarketCommand;
-import org.kingcobra.request.wire.RequestEntry;
-import org.kingcobra.request.wire.RequestKey;
+import org.kingcobra.request.RequestState;
+import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
@@ -109,7 +112,7 @@ final class MarketBook implements Model {
             switch (service) {
                 case Ledger.TAG -> ledger(LedgerCommand.parseFrom(command.payload()), command.client(), reply);
                 case FusionService.TAG -> fusion(FusionCommand.parseFrom(command.payload()), command.client(), reply);
-                case RequestService.TAG -> market(MarketCommand.parseFrom(command.payload()), command.client(), reply);
+                case NamedRequest.TAG -> market(command.payload(), command.client(), reply);
                 default -> {} // promises nothing
             }
         } catch (InvalidProtocolBufferException e) {
@@ -180,33 +183,34 @@ final class MarketBook implements Model {
         }
     }
 
-    private void market(MarketCommand command, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
-        switch (command.getCommandCase()) {
-            case PUBLISH_REQUEST -> {
-                if (reply.isDone()) {
-                    tally.count(Kind.ORDERS);
-                    RequestEntry entry = RequestEntry.parseFrom(reply.result());
-                    Deal deal = new Deal(
-                            signer,
-                            new ClientId(entry.getProvider()),
-                            coins(command.getPublishRequest().getCoinsList()),
-                            entry.getDeadlineMicros());
-                    if (entry.getProgress() == RequestEntry.Progress.OPEN) { // else an old order was sent again
-                        open.putIfAbsent(escrow(entry.getRequest()), deal);
-                    }
-                }
-            }
-            case PUBLISH_REPLY -> {
-                if (reply.isDone()) {
-                    EscrowId id = escrow(command.getPublishReply().getRequest());
-                    Optional.ofNullable(open.get(id))
-                            .ifPresentOrElse(
-                                    deal -> settle(id, deal.payee(), "by a reply"),
-                                    () -> wrong.add("a reply came to a request that was not open, at " + nowMicros));
-                }
-            }
-            default -> queue.answered(command, signer, reply);
+    private void market(ByteString payload, ClientId signer, Reply reply) {
+        queue.answered(payload, signer, reply);
+        if (reply.isDone()) {
+            NamedRequest.decode(payload, PurchaseOrder.class)
+                    .ifPresent(order ->
+                            ordered(order, NamedRequest.answer(order, reply).orThrow(), signer));
+            NamedRequest.decode(payload, ReplyToRequest.class)
+                    .ifPresent(goods -> ended(goods.request(), Deal::payee, "by a reply"));
+            NamedRequest.decode(payload, DeclineRequest.class)
+                    .ifPresent(no -> ended(no.request(), Deal::payer, "by declining"));
         }
+    }
+
+    private void ordered(PurchaseOrder order, ServiceRequest request, ClientId signer) {
+        tally.count(Kind.ORDERS);
+        if (request.state() == RequestState.OPEN) { // else an old order was sent again
+            Deal deal = new Deal(
+                    signer, request.provider(), order.coins(), request.terms().deadlineMicros());
+            open.putIfAbsent(RequestService.escrow(request.id()), deal);
+        }
+    }
+
+    private void ended(RequestId request, Function<Deal, ClientId> owner, String how) {
+        EscrowId id = RequestService.escrow(request);
+        Optional.ofNullable(open.get(id))
+                .ifPresentOrElse(
+                        deal -> settle(id, owner.apply(deal), how),
+                        () -> wrong.add("a request that was not open ended " + how + ", at " + nowMicros));
     }
 
     private void settle(EscrowId id, ClientId owner, String how) {
@@ -220,14 +224,5 @@ final class MarketBook implements Model {
 
     private static EscrowId escrow(EscrowName name) {
         return new EscrowId(name.getIssuer(), name.getName());
-    }
-
-    /** The name under which the market sets the price of a request aside. */
-    private static EscrowId escrow(RequestKey key) {
-        MessageId message = new MessageId(
-                key.getMessage().getNode(),
-                key.getMessage().getBootEpochMillis(),
-                key.getMessage().getCounter());
-        return RequestService.escrow(new RequestId(new ClientId(key.getBuyer()), message));
     }
 }

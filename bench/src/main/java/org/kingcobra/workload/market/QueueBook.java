@@ -1,16 +1,20 @@
 package org.kingcobra.workload.market;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.request.MarketCommands.Acknowledge;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.ClaimedItem;
+import org.kingcobra.request.MarketCommands.Enqueue;
+import org.kingcobra.request.MarketCommands.EnqueuedItem;
 import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.wire.Claimed;
-import org.kingcobra.request.wire.Enqueued;
-import org.kingcobra.request.wire.MarketCommand;
 
 /** The one queue: its items in order, and which are claimed by whom until when. */
 final class QueueBook {
@@ -35,33 +39,32 @@ final class QueueBook {
         ready.addAll(lapsed);
     }
 
-    void answered(MarketCommand command, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
-        switch (command.getCommandCase()) {
-            case ENQUEUE -> enqueued(reply);
-            case CLAIM -> claimed(signer, reply);
-            case ACKNOWLEDGE -> acknowledged(command.getAcknowledge().getNumber(), signer, reply);
-            default -> {} // about something else
-        }
+    void answered(ByteString payload, ClientId signer, Reply reply) {
+        NamedRequest.decode(payload, Enqueue.class).ifPresent(command -> enqueued(NamedRequest.answer(command, reply)));
+        NamedRequest.decode(payload, ClaimItem.class)
+                .ifPresent(command -> claimed(signer, NamedRequest.answer(command, reply)));
+        NamedRequest.decode(payload, Acknowledge.class)
+                .ifPresent(command -> acknowledged(command.number(), signer, reply));
     }
 
-    private void enqueued(Reply reply) throws InvalidProtocolBufferException {
+    private void enqueued(Answer<EnqueuedItem> reply) {
         int items = ready.size() + leases.size();
         if (reply.isDone()) {
-            ready.add(Enqueued.parseFrom(reply.result()).getNumber());
+            ready.add(reply.orThrow().number());
         } else if (reply.is(MarketStatus.QUEUE_FULL) && items < Sharing.CAPACITY) {
             wrong.add("a queue is full with " + items + " items of " + Sharing.CAPACITY);
         }
     }
 
-    private void claimed(ClientId signer, Reply reply) throws InvalidProtocolBufferException {
+    private void claimed(ClientId signer, Answer<ClaimedItem> reply) {
         if (reply.isDone()) {
-            Claimed claimed = Claimed.parseFrom(reply.result());
-            long number = claimed.getItem().getNumber();
+            ClaimedItem claimed = reply.orThrow();
+            long number = claimed.item().number();
             if (ready.isEmpty() || ready.first() != number) {
                 wrong.add("item " + number + " was claimed, and these are ready: " + ready);
             }
             ready.remove(number);
-            leases.put(number, new Lease(signer, claimed.getLeaseUntilMicros()));
+            leases.put(number, new Lease(signer, claimed.leaseUntilMicros()));
         } else if (reply.is(MarketStatus.QUEUE_EMPTY) && !ready.isEmpty()) {
             wrong.add("nothing can be claimed, and these are ready: " + ready);
         }
@@ -71,7 +74,7 @@ final class QueueBook {
         Lease lease = leases.get(number);
         boolean isHers = lease != null && lease.claimant().equals(signer);
         if (reply.isDone() != isHers && !reply.is(MarketStatus.SERVICE_REFUSED)) {
-            wrong.add("item " + number + " was acknowledged by " + signer + " with status " + reply.status()
+            wrong.add("item " + number + " was acknowledged by " + signer + " with status " + reply.statusName()
                     + ", and is with " + lease);
         }
         if (reply.isDone()) {

@@ -21,7 +21,7 @@ import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 
-/** Offers and requests: some are answered, some run out, and of those the buyer complains. */
+/** Offers and requests: some are answered or declined. Others run out, and their buyers complain. */
 final class Trading implements Activity {
     private static final TypeId TYPE = new TypeId(1);
     private static final ByteString GOODS = ByteString.copyFromUtf8("goods");
@@ -77,13 +77,17 @@ final class Trading implements Activity {
                 Paying.VALUE,
                 List.of(coin.id()),
                 0,
-                ByteString.EMPTY);
+                ByteString.EMPTY,
+                Optional.empty());
         place.expect(market.request(order)
                 .thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));
     }
 
     private void deliver(ServiceRequest order) {
-        place.expect(market.reply(order.id(), Paying.VALUE, GOODS));
+        place.expect(
+                random.below(8) == 0
+                        ? market.decline(order.id(), "sold out")
+                        : market.reply(order.id(), Paying.VALUE, GOODS));
     }
 
     private void lookUp(RequestId request) {

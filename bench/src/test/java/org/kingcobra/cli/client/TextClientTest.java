@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.mac.ExactCoins;
 
 class TextClientTest {
     /** Each line is "signer[#id] command => reply", where the reply may be a pattern. $R is the last request. */
@@ -139,7 +140,7 @@ class TextClientTest {
             for (int amount = 0; amount < 700; amount++) {
                 assertEquals(
                         sums.testBit(amount) ? Optional.of(amount) : Optional.empty(),
-                        CoinSelection.exactly(amount, coins, coin -> coin)
+                        ExactCoins.exactly(amount, coins, coin -> coin)
                                 .map(chosen -> chosen.stream().reduce(0, Integer::sum)),
                         coins::toString);
             }

@@ -79,7 +79,12 @@ public final class Invocation {
      * @throws IllegalArgumentException if there is no such handler
      */
     public TimerId after(Duration delay, Object value) {
-        return service.timers().set(LongMath.saturatedAdd(nowMicros(), micros(delay)), value, client());
+        return afterMicros(micros(delay), value);
+    }
+
+    /** As {@link #after}, with a delay in microseconds. */
+    public TimerId afterMicros(long delayMicros, Object value) {
+        return service.timers().set(LongMath.saturatedAdd(nowMicros(), delayMicros), value, client());
     }
 
     /** As {@link #after}, at a moment. */

@@ -11,14 +11,13 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** A client of the one replica in this thread: every operation is executed at once. */
-final class HarnessClient implements Client {
+/** A client of the harness that fails to send, loses an answer, or loses all events. */
+final class UnreliableClient implements Client {
     private final ServiceHarness harness;
     private final Identity identity;
 
@@ -27,7 +26,7 @@ final class HarnessClient implements Client {
     /** Whether the next answer is lost on its way. */
     boolean losesAnswer;
 
-    HarnessClient(ServiceHarness harness, Identity identity) {
+    UnreliableClient(ServiceHarness harness, Identity identity) {
         this.harness = harness;
         this.identity = identity;
     }
@@ -64,7 +63,7 @@ final class HarnessClient implements Client {
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return submit(HostCommands.TAG, HostCommands.read(service, query));
+        return CompletableFuture.completedFuture(harness.read(service, query));
     }
 
     @Override
@@ -72,10 +71,8 @@ final class HarnessClient implements Client {
         throw new UnsupportedOperationException("every outcome is known here");
     }
 
-    /** Tells what was published so far, and then no more. */
     @Override
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        harness.events().stream().filter(event -> event.topic().equals(topic)).forEach(listener);
         return () -> {};
     }
 

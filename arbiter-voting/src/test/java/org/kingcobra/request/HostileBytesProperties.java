@@ -16,12 +16,13 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.BeforeTry;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
 
 /** Whatever the bytes, the market answers, and what it refuses leaves no trace. */
-class DecoderProperties {
+class HostileBytesProperties {
     private static final List<ByteString> EXAMPLES =
             List.copyOf(GoldenCommands.all().values());
 
@@ -35,6 +36,9 @@ class DecoderProperties {
     @Property(tries = 300)
     void anyBytesAreAnsweredWithAStatusThatHasAName(@ForAll byte[] payload) {
         answered(ByteString.copyFrom(payload));
+        assertTrue(bench.harness
+                .execute(MarketBench.BELLA, RequestService.TAG, ByteString.copyFrom(payload))
+                .is(HostStatus.MALFORMED_COMMAND));
     }
 
     @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
@@ -44,7 +48,7 @@ class DecoderProperties {
 
     private void answered(ByteString payload) {
         var before = bench.roots();
-        Reply reply = bench.harness.execute(MarketBench.BELLA, RequestService.TAG, payload);
+        Reply reply = bench.harness.execute(MarketBench.BELLA, NamedRequest.TAG, payload);
         Status status = Statuses.of(reply);
         Statistics.collect(status.name());
         assertFalse(status.name().startsWith("STATUS_"), status::name);
@@ -60,7 +64,8 @@ class DecoderProperties {
 
     @Provide
     Arbitrary<ByteString> damaged() {
-        Arbitrary<ByteString> examples = Arbitraries.of(EXAMPLES);
+        Arbitrary<NamedRequest> examples = Arbitraries.of(EXAMPLES)
+                .map(payload -> NamedRequest.decode(payload).orElseThrow());
         Arbitrary<Integer> places = Arbitraries.integers().between(0, 200);
         return Combinators.combine(
                         examples,
@@ -68,7 +73,8 @@ class DecoderProperties {
                         places,
                         Arbitraries.bytes(),
                         Arbitraries.integers().between(0, 3))
-                .as(DecoderProperties::damage);
+                .as((one, other, place, value, how) ->
+                        new NamedRequest(one.name(), damage(one.body(), other.body(), place, value, how)).encode());
     }
 
     private static ByteString damage(ByteString one, ByteString other, int place, byte value, int how) {

@@ -1,4 +1,4 @@
-package org.kingcobra.cli.client;
+package org.kingcobra.mac;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,20 +10,20 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Chooses coins that add up to an amount exactly, large ones first. The ledger gives no change. */
-final class CoinSelection {
+public final class ExactCoins {
     /** Bounds the search on a ledger with unusual denominations. The usual twelve need at most half as many steps. */
     private static final int STEPS_MAX = 1 << 14;
 
     private int steps;
 
-    private CoinSelection() {}
+    private ExactCoins() {}
 
     /** Finds a selection whenever there is one, if the values are of the series 1, 2, 5, 10, 20 and so on. */
-    static <C> Optional<List<C>> exactly(long amount, List<C> coins, ToLongFunction<C> value) {
+    public static <C> Optional<List<C>> exactly(long amount, List<C> coins, ToLongFunction<C> value) {
         NavigableMap<Long, List<C>> byValue =
                 coins.stream().collect(Collectors.groupingBy(value::applyAsLong, TreeMap::new, Collectors.toList()));
         List<C> chosen = new ArrayList<>();
-        return new CoinSelection().choose(amount, byValue, chosen) ? Optional.of(chosen) : Optional.empty();
+        return new ExactCoins().choose(amount, byValue, chosen) ? Optional.of(chosen) : Optional.empty();
     }
 
     /** Takes as many of the largest as fit, or one fewer: 6 is 2+2+2, although a 5 fits. */

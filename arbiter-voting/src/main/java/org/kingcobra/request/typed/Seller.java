@@ -1,0 +1,111 @@
+package org.kingcobra.request.typed;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.ByteString;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestState;
+import org.kingcobra.request.ServiceRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the orders of one type with a handler. */
+final class Seller<O, G> {
+    private static final Logger LOG = LoggerFactory.getLogger(Seller.class);
+
+    private final MarketClient market;
+    private final RequestSchema<O, G> schema;
+    private final Function<? super O, ? extends G> handler;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** Both an event and a poll may bring a request. This set holds the latest ones, more than can be open at a time. */
+    private final Set<RequestId> handled = Collections.newSetFromMap(CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(2L * MarketLimits.OPEN_REQUESTS_PER_PROVIDER)
+            .<RequestId, Boolean>build()
+            .asMap());
+
+    Seller(MarketClient market, RequestSchema<O, G> schema, Function<? super O, ? extends G> handler) {
+        this.market = market;
+        this.schema = schema;
+        this.handler = handler;
+    }
+
+    Client.Subscription start(Poller poller) {
+        Client.Subscription orders = market.onRequests(schema.type(), this::handle);
+        poller.now(stopped, this::handleOpenRequests);
+        return () -> {
+            orders.close();
+            if (stopped.complete(null)) {
+                send("withdraw the offer of " + schema.name(), () -> market.withdrawOffer(schema.type()), () -> {});
+            }
+        };
+    }
+
+    private CompletableFuture<?> handleOpenRequests() {
+        return market.openRequests(schema.type())
+                .thenCompose(open -> CompletableFuture.allOf(open.orThrow().stream()
+                        .filter(id -> !handled.contains(id))
+                        .map(id -> market.lookUp(id)
+                                .thenAccept(found -> found.value().ifPresent(this::handle)))
+                        .toArray(CompletableFuture[]::new)));
+    }
+
+    private synchronized void handle(ServiceRequest request) {
+        boolean isDue =
+                request.state() == RequestState.OPEN && request.provider().equals(market.id());
+        if (isDue && !stopped.isDone() && handled.add(request.id())) {
+            send("answer " + request.id(), answerTo(request), () -> handled.remove(request.id()));
+        }
+    }
+
+    @SuppressWarnings("IllegalCatch") // The handler is the user's code, and may throw anything.
+    private Supplier<CompletableFuture<? extends Answer<?>>> answerTo(ServiceRequest request) {
+        String reason;
+        try {
+            O order = schema.orders().decodeRequest(request.body(), RecordCodec.NEWEST);
+            ByteString goods = schema.encode(schema.goods(), handler.apply(order));
+            return () -> market.reply(request.id(), request.terms().price(), goods);
+        } catch (MalformedStateException e) {
+            reason = "the order does not follow the schema";
+        } catch (RefusedException e) {
+            reason = shortened(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("The handler of {} has failed, so {} is declined", schema.name(), request.id(), e);
+            reason = "the seller's handler has failed";
+        }
+        String declined = reason;
+        return () -> market.decline(request.id(), declined);
+    }
+
+    /** Encoding replaces half of a surrogate pair, which the cut may leave. */
+    private static String shortened(String reason) {
+        String start = reason.substring(0, Math.min(reason.length(), MarketLimits.DECLINE_REASON_CHARACTERS));
+        return ByteString.copyFromUtf8(start).toStringUtf8();
+    }
+
+    private static void send(
+            String task, Supplier<CompletableFuture<? extends Answer<?>>> command, Runnable onFailure) {
+        var unused = CompletableFuture.completedFuture(command)
+                .thenCompose(sender -> sender.get().thenApply(answer -> (Answer<?>) answer))
+                .whenComplete((answer, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("The seller could not {}: {}", task, String.valueOf(failure.getCause()));
+                        onFailure.run();
+                    } else if (!answer.isDone()) {
+                        LOG.warn("The seller could not {}: {} {}", task, answer.status(), answer.explanation());
+                    }
+                });
+    }
+}

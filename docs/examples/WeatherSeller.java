@@ -1,0 +1,33 @@
+import java.time.Duration;
+import org.kingcobra.bft.*;
+import org.kingcobra.mac.*;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.typed.*;
+
+/** A seller serves a request type with a plain function. A buyer orders a record and pays. Needs arbiter-voting. */
+public class WeatherSeller {
+    record City(String name) {}
+
+    record Forecast(String city, int celsius) {}
+
+    static final RequestSchema<City, Forecast> WEATHER = RequestSchema.of(1, "weather", City.class, Forecast.class);
+
+    public static void main(String[] arguments) {
+        var mint = Identities.generate();
+        try (ReplicaGroup group = Replicas.embedded(
+                4, Ledger.mount(LedgerConfiguration.usual(mint.id(), 1_000)), RequestService.mount(mint.id()))) {
+            Client alice = group.client(Identities.generate());
+            Client bob = group.client(Identities.generate());
+            new MacClient(group.client(mint)).mint(5, 2, alice.id()).join().orThrow();
+
+            // Bob registers the schema, and sells forecasts for 5 each.
+            TypedMarket seller = new TypedMarket(bob);
+            seller.define(WEATHER).join().orThrow();
+            seller.serve(WEATHER, 5, Duration.ofMinutes(1), city -> new Forecast(city.name(), 31)).join().orThrow();
+
+            // Alice pays at most 10. Her coin stays in escrow until Bob has delivered.
+            Forecast forecast = new TypedMarket(alice).buy(WEATHER, new City("Chennai"), 10).join().orThrow();
+            System.out.println(forecast); // prints: Forecast[city=Chennai, celsius=31]
+        }
+    }
+}
