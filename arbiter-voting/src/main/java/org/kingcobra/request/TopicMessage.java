@@ -7,7 +7,7 @@ import org.kingcobra.bft.OperationId;
  * One message of a topic.
  *
  * @param number counted within the topic from 1, without a gap
- * @param source who published it by which operation; one publisher's operations rise within a topic
+ * @param source who published it by which operation; the operations of one instance rise within a topic
  */
 public record TopicMessage(long number, OperationId source, ByteString body) {
     public TopicMessage {

@@ -46,7 +46,7 @@ final class ServiceBugs {
                 bug(
                         "forgotten-client-acts-again",
                         "what a client did that lost its place to others can be done once more",
-                        in("ClientWindows", "anybody.raiseFloor(silent.firstFree());", "")),
+                        in("ClientWindows", "anybody.raiseFloor(drop(silent));", "drop(silent);")),
                 bug(
                         "validity-of-now",
                         "a batch is judged by the state of now, not by that of a window before it",

@@ -46,6 +46,7 @@ import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.runtime.LinkCodec;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -265,7 +266,7 @@ public enum FuzzTarget {
         try {
             var unused = switch (kind) {
                 case 0 -> LinkCodec.readReply(payload);
-                case 1 -> LinkCodec.busy(FormatSamples.CLIENT.id(), payload);
+                case 1 -> LinkCodec.busy(ClientInstance.sole(FormatSamples.CLIENT.id()), payload);
                 default -> LinkCodec.report(payload);
             };
             return true;

@@ -20,6 +20,15 @@ import org.kingcobra.bft.schema.RecordCodec;
 public interface Client extends AutoCloseable {
     ClientId id();
 
+    /**
+     * Waits until a quorum of replicas has answered for the first time. No other method needs this call, because
+     * operations wait for the connection. It lets a program fail early. The client keeps trying after a failure.
+     *
+     * @throws NotSentException if no quorum answers within the timeout. The message gives each replica's reason
+     * @throws ClientNotPermittedException if the group's client policy does not serve the identity
+     */
+    default void awaitConnected() {}
+
     /** The group's id, {@link Genesis#groupId()}. A group in memory has a new one each time it starts. */
     Digest groupId();
 
@@ -119,7 +128,11 @@ public interface Client extends AutoCloseable {
         return false;
     }
 
-    /** Asks again for an operation whose outcome was indeterminate, under its own id: it takes effect at most once. */
+    /**
+     * Asks again for an operation whose outcome was indeterminate, under its own id: it takes effect at most once.
+     *
+     * @throws IllegalArgumentException if another client sent it, even one of the same identity
+     */
     CompletableFuture<Reply> retry(OperationId operation);
 
     /**

@@ -13,13 +13,15 @@ public final class Clients {
     }
 
     /**
-     * Connects to every replica, and returns when a quorum has answered. The client reconnects by itself until it is closed.
+     * Returns at once, and connects to every replica in the background. The client reconnects by itself until it is closed.
      *
-     * <p>The identity may have been used before: the client learns its next operation number from the replicas. An
-     * identity has one client at a time. A newer one ends the older, which then throws {@link GroupStoppedException}.
+     * <p>Operations wait for the first quorum, at most for the options' timeout. Then they fail with
+     * {@link NotSentException}, whose message gives each replica's reason. If the group does not serve the identity, they
+     * fail with {@link ClientNotPermittedException}. {@link Client#awaitConnected} reports both without an operation.
      *
-     * @throws NotSentException if no quorum answers within the options' timeout. The message gives each replica's reason
-     * @throws ClientNotPermittedException if the group's client policy does not serve the identity
+     * <p>Up to 64 clients of one identity can be connected at the same time, in one process or in many. They share the
+     * identity's quotas.
+     *
      * @throws GroupStartException if Netty is not on the class path
      */
     public static Client connect(GroupConfig config, Identity identity, ClientOptions options) {

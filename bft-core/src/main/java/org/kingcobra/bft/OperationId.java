@@ -3,20 +3,35 @@ package org.kingcobra.bft;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 
 /**
  * The name of one operation, for ever: what makes a retry safe (docs/PROTOCOL.md, rule 16).
  *
- * @param number counted by the client, from 1
+ * @param instance the id of the {@link ClientInstance} that sent it. Two instances of a key may use the same number
+ * @param number counted by that instance, from 1
  */
-public record OperationId(ClientId client, long number) implements Comparable<OperationId> {
+public record OperationId(ClientId client, long instance, long number) implements Comparable<OperationId> {
     public OperationId {
         checkArgument(number >= 1, "expected an operation number of at least 1, got %s", number);
     }
 
+    public OperationId(ClientInstance sender, long number) {
+        this(sender.client(), sender.id(), number);
+    }
+
+    /** An operation of instance 0. */
+    public OperationId(ClientId client, long number) {
+        this(client, 0, number);
+    }
+
+    public ClientInstance sender() {
+        return new ClientInstance(client, instance);
+    }
+
     @Override
     public int compareTo(OperationId other) {
-        int byClient = client.compareTo(other.client);
-        return byClient != 0 ? byClient : Long.compare(number, other.number);
+        int bySender = sender().compareTo(other.sender());
+        return bySender != 0 ? bySender : Long.compare(number, other.number);
     }
 }

@@ -21,7 +21,12 @@ public record Ordered(
     /** The same place in the order, for what a service does there on behalf of a client, such as firing its timer. */
     public Ordered as(ClientId client) {
         return new Ordered(
-                sequence, index, new OperationId(client, operation.number()), payload, agreedTimeMicros, origin);
+                sequence,
+                index,
+                new OperationId(client, operation.instance(), operation.number()),
+                payload,
+                agreedTimeMicros,
+                origin);
     }
 
     /**

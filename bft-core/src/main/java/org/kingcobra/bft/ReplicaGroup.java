@@ -25,7 +25,11 @@ public interface ReplicaGroup extends AutoCloseable {
         return configurations().newest().size();
     }
 
-    /** Access for one identity. At most one client an identity at a time: operation numbers are counted by the client. */
+    /**
+     * A new client for an identity. Several clients of one identity can work at the same time, and share its quotas.
+     *
+     * @throws IllegalArgumentException if the identity is a replica's, or has 64 open clients
+     */
     Client client(Identity identity);
 
     /** The replica's own view of itself, between two batches. */

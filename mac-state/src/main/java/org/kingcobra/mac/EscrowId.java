@@ -41,13 +41,17 @@ public record EscrowId(int issuer, ByteString name) implements Comparable<Escrow
                 name.size());
     }
 
-    /** Of the escrow that a client opens by a command of their own: nobody else can ever use it. */
+    /**
+     * The id of the escrow that a client opens by a command of its own. No other key can use it. Two instances of a
+     * key use the same operation numbers, so the instance's random id is added to the number.
+     */
     static EscrowId of(OperationId operation) {
-        ByteBuffer number = ByteBuffer.allocate(Long.BYTES).putLong(operation.number());
+        ByteBuffer number =
+                ByteBuffer.allocate(Long.BYTES).putLong((operation.number() + operation.instance()) & Long.MAX_VALUE);
         return new EscrowId(Ledger.TAG, operation.client().key().concat(ByteString.copyFrom(number.flip())));
     }
 
-    /** Number of the operation by which a client opened it. */
+    /** The number that names it among the escrows of the client that opened it. */
     long operation() {
         return name.substring(ClientId.BYTES).asReadOnlyByteBuffer().getLong();
     }

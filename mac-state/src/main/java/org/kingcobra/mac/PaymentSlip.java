@@ -40,7 +40,7 @@ public final class PaymentSlip {
     /**
      * Signs a slip, without checking for earlier ones: {@link BlankSlip} does so once.
      *
-     * @param escrow number of the operation by which the payer set the coins aside; 0 if they did not
+     * @param escrow the number of the escrow in which the payer set the coins aside; 0 if they did not
      * @param spends to one receiver
      */
     public static PaymentSlip sign(Digest group, Identity payer, long escrow, List<Spend> spends, long deadlineMicros) {

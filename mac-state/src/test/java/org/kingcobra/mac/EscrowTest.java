@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -28,6 +30,21 @@ class EscrowTest {
         assertEquals(Optional.of(ALICE.id()), cast.ledger().owner(new CoinId(1)));
         assertEquals(10, cast.ledger().balance(ALICE.id()));
         assertEquals(new Supply(1_000_000, 120, 110, 10, 0, 0), cast.ledger().supply());
+    }
+
+    /** Otherwise an old slip could free the coins that another instance has set aside for a new one. */
+    @Test
+    void twoInstancesThatUseOneNumberOpenTwoEscrows() {
+        cast.done(ALICE, HOLD);
+        ByteString hold = LedgerCommands.hold(List.of(spend(2, 0, BOB)), DEADLINE_MICROS);
+        cast.harness
+                .order(new EnvelopeSigner(ServiceHarness.groupId(), ALICE, -77)
+                        .sign(1, 1, List.of(new RequestedOperation(Ledger.TAG, hold))))
+                .get(0)
+                .orThrow();
+
+        cast.done(ALICE, LedgerCommands.release(FIRST_OF_ALICE));
+        assertEquals(10, cast.ledger().supply().escrowed());
     }
 
     @Test

@@ -10,8 +10,11 @@ import org.kingcobra.sim.workload.Size;
  *
  * @param operationsPerEnvelope the most of one client's operations that one signature covers
  * @param thinkMicros mean of how long a client waits from an answer to the next envelope
+ * @param instances how many instances of each client run side by side under its key. If there are several, they restart at times
  */
-public record ClientLoad(int clients, int operationsPerClient, int operationsPerEnvelope, long thinkMicros) {
+public record ClientLoad(
+        int clients, int operationsPerClient, int operationsPerEnvelope, long thinkMicros, int instances) {
+    private static final int INSTANCES_MAX = 16;
     private static final int CLIENTS_MAX = 100;
     private static final int OPERATIONS_MAX = 1_000_000;
     private static final int OPERATIONS_PER_ENVELOPE_MAX = 1_000;
@@ -34,6 +37,20 @@ public record ClientLoad(int clients, int operationsPerClient, int operationsPer
                 "expected 0 to %s us to think, got %s",
                 THINK_MAX_MICROS,
                 thinkMicros);
+        checkArgument(
+                instances >= 1 && instances <= INSTANCES_MAX,
+                "expected 1 to %s instances, got %s",
+                INSTANCES_MAX,
+                instances);
+    }
+
+    /** A load with one instance of each client. */
+    public ClientLoad(int clients, int operationsPerClient, int operationsPerEnvelope, long thinkMicros) {
+        this(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, 1);
+    }
+
+    public ClientLoad withInstances(int perClient) {
+        return new ClientLoad(clients, operationsPerClient, operationsPerEnvelope, thinkMicros, perClient);
     }
 
     /** As a workload counts it. */
@@ -42,11 +59,11 @@ public record ClientLoad(int clients, int operationsPerClient, int operationsPer
     }
 
     public ClientLoad withClients(int other) {
-        return new ClientLoad(other, operationsPerClient, operationsPerEnvelope, thinkMicros);
+        return new ClientLoad(other, operationsPerClient, operationsPerEnvelope, thinkMicros, instances);
     }
 
     public ClientLoad withOperations(int perClient) {
-        return new ClientLoad(clients, perClient, operationsPerEnvelope, thinkMicros);
+        return new ClientLoad(clients, perClient, operationsPerEnvelope, thinkMicros, instances);
     }
 
     /**
@@ -56,8 +73,14 @@ public record ClientLoad(int clients, int operationsPerClient, int operationsPer
      * @param retryMicros how long it waits before it sends again; doubles each time
      * @param retryMaxMicros and goes no further
      * @param envelopesInFlight that it awaits at a time
+     * @param instances that send its envelopes
      */
-    record ClientPace(long thinkMeanMicros, long retryMicros, long retryMaxMicros, int envelopesInFlight) {
+    record ClientPace(
+            long thinkMeanMicros, long retryMicros, long retryMaxMicros, int envelopesInFlight, int instances) {
+        ClientPace withInstances(int other) {
+            return new ClientPace(thinkMeanMicros, retryMicros, retryMaxMicros, envelopesInFlight, other);
+        }
+
         /** How long it waits for the answers to a fast read before it asks again. */
         long readMicros() {
             return retryMicros / 8;
@@ -66,7 +89,7 @@ public record ClientLoad(int clients, int operationsPerClient, int operationsPer
         /** Patient enough for a leader to be replaced before it sends again. */
         static ClientPace of(long thinkMeanMicros, OrderSettings settings) {
             long retryMicros = 2 * settings.leaderTimeoutMicros();
-            return new ClientPace(thinkMeanMicros, retryMicros, 8 * retryMicros, 2);
+            return new ClientPace(thinkMeanMicros, retryMicros, 8 * retryMicros, 2, 1);
         }
     }
 }

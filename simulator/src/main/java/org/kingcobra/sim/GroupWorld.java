@@ -17,6 +17,7 @@ import org.kingcobra.sim.check.Check.Read;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.kernel.RandomStream;
 
 /** A group as its clients see it. */
 final class GroupWorld {
@@ -79,6 +80,14 @@ final class GroupWorld {
 
     void blamed(int node, ReplicaFault fault) {
         log.blamed(node, fault);
+    }
+
+    void reach(Mark mark) {
+        group.reach(mark);
+    }
+
+    RandomStream random(String name) {
+        return group.random(name);
     }
 
     void retried() {

@@ -16,6 +16,10 @@ public enum Mark {
     DECISION_FETCHED,
     ENVELOPE_FORWARDED,
     CLIENT_RETRIED,
+    /** Two instances of one key had envelopes in flight at the same time. */
+    INSTANCES_OVERLAPPED,
+    /** An instance ended with an envelope in flight, and another took over. */
+    INSTANCE_KILLED,
     /** Outside the order, and believed. */
     READ_FAST,
     /** Since it could not be answered outside the order. */

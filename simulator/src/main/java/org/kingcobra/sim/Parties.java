@@ -78,7 +78,7 @@ final class Parties {
         rules = new HostRules(
                 shape.settings().window(),
                 shape.settings().checkpointInterval(),
-                clients.size() + SPARE_PLACES + 2 * spares,
+                clients.size() * shape.pace().instances() + SPARE_PLACES + 2 * spares,
                 REMEMBERED_BYTES_MAX,
                 PAGE_BYTES);
     }

@@ -50,7 +50,7 @@ final class ReplyRoute {
         }
         for (ByteString dropped : admission.displaced()) {
             Notice.Busy.of(dropped, Admission.DISPLACED)
-                    .ifPresent(busy -> group.nodeOf(busy.client())
+                    .ifPresent(busy -> group.nodeOf(busy.client().client())
                             .ifPresent(node -> group.send(seat, node, new SimMessage.Refusal(busy))));
         }
     }

@@ -42,7 +42,7 @@ final class RunChecks implements Observer {
         Facts facts = new Facts(
                 group.seats(),
                 group.settings(),
-                group.parties().rules().clientsMax(),
+                group.parties().rules(),
                 new GroupSeats(group),
                 group.parties()::signedByReplica,
                 group.parties()::isSaidBy,

@@ -84,7 +84,7 @@ final class RunLog {
     }
 
     void answered(Answered event, ByteString leaf) {
-        add(TraceEvent.ANSWERED, event.node(), event.firstOperation(), leaf.size());
+        add(TraceEvent.ANSWERED, event.node(), event.first().number(), leaf.size());
         trace.add(leaf);
         tell(observer -> observer.answered(event, leaf));
     }

@@ -40,6 +40,7 @@ public record Scenario(
     private static final String BEYOND = "beyond";
     private static final String CLOCK = "clock";
     private static final String PING = "+ping";
+    private static final String INSTANCES = "+instances";
     private static final String ED25519 = "ED25519";
     private static final String SPARE = "spare";
     private static final int PART_COUNT = 9;
@@ -181,7 +182,12 @@ public record Scenario(
 
     private static String text(ClientLoad load) {
         return Joiner.on('.')
-                .join(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope(), load.thinkMicros());
+                        .join(
+                                load.clients(),
+                                load.operationsPerClient(),
+                                load.operationsPerEnvelope(),
+                                load.thinkMicros())
+                + (load.instances() == 1 ? "" : INSTANCES + load.instances());
     }
 
     /**
@@ -261,6 +267,11 @@ public record Scenario(
     }
 
     private static ClientLoad load(String text) {
+        int instances = text.indexOf(INSTANCES);
+        if (instances >= 0) {
+            return load(text.substring(0, instances))
+                    .withInstances(number(text.substring(instances + INSTANCES.length()), "instances"));
+        }
         List<String> fields = fields(text, LOAD_COUNT, "a load");
         return new ClientLoad(
                 number(fields.get(0), "clients"),

@@ -112,6 +112,7 @@ public final class Shrinker {
     private void shrinkLoad() {
         ClientLoad load = smallest.load();
         List<ClientLoad> smaller = new ArrayList<>();
+        smaller.add(load.withInstances(1));
         for (int clients = 1; clients < load.clients(); clients++) {
             smaller.add(load.withClients(clients));
         }

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
@@ -21,6 +22,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -35,7 +37,10 @@ import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 
-/** A client in a simulation: asks for what its actor wants through the {@link ClientCore} that the library ships, in virtual time. */
+/**
+ * A client in a simulation, in virtual time. It sends its actor's operations through one or more instances of the
+ * {@link ClientCore} that the library ships. The instances share the client's key and its node of the network.
+ */
 final class SimClient {
 
     /**
@@ -51,6 +56,9 @@ final class SimClient {
 
     /** Of what is kept of answered envelopes. */
     private static final long PAST_BYTES_MAX = 1 << 20;
+
+    /** Where several instances run, one of them restarts before one question in this many. */
+    private static final int ONE_IN_RESTARTS = 3;
 
     private static final int ENVELOPE_OPERATIONS_MAX = 1_024;
     private static final int ENVELOPE_BYTES_MAX = 256 << 10;
@@ -89,7 +97,10 @@ final class SimClient {
     /** In the order in which they were asked, which is that in which the actor hears the answers. */
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
 
-    private ClientCore<Caller> core;
+    private final List<ClientCore<Caller>> cores = new ArrayList<>();
+    /** Draws the ids of instances, their restarts, and which of them sends. */
+    private final RandomStream turns;
+
     private List<RequestedOperation> latest = List.of();
     private Optional<OpenRead> reading = Optional.empty();
     private long wakeAtMicros = Long.MAX_VALUE;
@@ -104,10 +115,13 @@ final class SimClient {
         this.mischief = new SimMischief(world, role);
 
         this.events = new SimEvents(world);
-        this.core = newCore(1);
+        this.turns = world.random("instances of " + role.node());
+        for (int i = 0; i < pace.instances(); i++) {
+            cores.add(newCore());
+        }
     }
 
-    private ClientCore<Caller> newCore(long firstNumber) {
+    private ClientCore<Caller> newCore() {
         ClientCore.Settings settings = new ClientCore.Settings(
                 pace.envelopesInFlight(),
                 ENVELOPE_OPERATIONS_MAX,
@@ -115,7 +129,7 @@ final class SimClient {
                 pace.retryMicros(),
                 NEVER_MICROS,
                 pace.readMicros());
-        return new ClientCore<>(new Outside(), settings, role.identity(), firstNumber);
+        return new ClientCore<>(new Outside(), settings, role.identity(), turns.nextLong(), 1);
     }
 
     /** What the core asks for. */
@@ -174,9 +188,11 @@ final class SimClient {
         if (isDone()) {
             return Optional.empty();
         }
-        return Optional.of(core.oldest()
+        return Optional.of(cores.stream()
+                .flatMap(core -> core.oldest().stream())
+                .findFirst()
                 .map(oldest -> new Unanswered(role.node(), oldest.operation(), oldest.sentMicros()))
-                .orElse(new Unanswered(role.node(), core.nextNumber(), world.nowMicros())));
+                .orElse(new Unanswered(role.node(), cores.get(0).nextNumber(), world.nowMicros())));
     }
 
     /** Begins, or goes on, to ask. One question may wait while as many envelopes as it may send are in flight. */
@@ -212,14 +228,16 @@ final class SimClient {
         if (role.actor().restarts()) { // replicas may answer, and nobody listens
             questions.clear();
             reading = Optional.empty();
-            core = newCore(core.nextNumber());
+            cores.replaceAll(ended -> newCore());
+        } else if (cores.size() > 1 && turns.below(ONE_IN_RESTARTS) == 0) {
+            restart(turns.below(cores.size()));
         }
         Optional<RequestedOperation> question = reading.isPresent() || mischief.hasVanished()
                 ? Optional.empty()
                 : role.actor().question();
         if (question.isPresent()) {
             reading = Optional.of(new OpenRead(question.get(), world.nowMicros()));
-            core.read(question.get(), READER, world.nowMicros());
+            turns.pick(cores).read(question.get(), READER, world.nowMicros());
             perform();
             start();
             return;
@@ -232,7 +250,8 @@ final class SimClient {
         latest = operations;
         if (mischief.isOn()) { // nobody answers: it goes on by itself, and its actor hears no more
             isDeaf = true;
-            mischief.instead(core.leaveOut(operations.size()), operations);
+            ClientCore<Caller> core = turns.pick(cores);
+            mischief.instead(core.instance().id(), core.leaveOut(operations.size()), operations);
             world.after(role.random().exponential(pace.thinkMeanMicros()), this::start);
         } else {
             ask(operations, true);
@@ -240,19 +259,40 @@ final class SimClient {
         }
     }
 
+    /** Replaces one instance by a new one, unless the actor needs an answer that may be lost with it. */
+    private void restart(int index) {
+        boolean isBusy = cores.get(index).oldest().isPresent();
+        if (reading.isPresent() || (isBusy && role.actor().needsAnswers())) {
+            return;
+        }
+        cores.set(index, newCore()).takeCallers().forEach(caller -> questions.remove(caller.question()));
+        if (isBusy) {
+            world.reach(Mark.INSTANCE_KILLED);
+        }
+        tellActor();
+    }
+
     private void ask(List<RequestedOperation> operations, boolean isHeard) {
+        ClientCore<Caller> core = turns.pick(cores);
         Question question = new Question(operations.size(), isHeard);
         questions.add(question);
         for (int i = 0; i < operations.size(); i++) {
             core.add(operations.get(i), new Caller(question, i));
         }
         core.flush(world.nowMicros());
+        if (cores.stream().filter(any -> any.oldest().isPresent()).count() > 1) {
+            world.reach(Mark.INSTANCES_OVERLAPPED);
+        }
         perform();
     }
 
     private void perform() {
-        core.takeEffects().forEach(this::perform);
-        long wanted = core.nextWakeMicros();
+        long soonest = Long.MAX_VALUE;
+        for (ClientCore<Caller> core : cores) {
+            core.takeEffects().forEach(effect -> perform(core.instance(), effect));
+            soonest = Math.min(soonest, core.nextWakeMicros());
+        }
+        long wanted = soonest;
         if (wanted < wakeAtMicros) {
             wakeAtMicros = wanted;
             world.after(Math.max(1, wanted - world.nowMicros()), () -> wake(wanted));
@@ -262,17 +302,17 @@ final class SimClient {
     private void wake(long wanted) {
         if (wanted == wakeAtMicros) {
             wakeAtMicros = Long.MAX_VALUE;
-            core.tick(world.nowMicros());
+            cores.forEach(core -> core.tick(world.nowMicros()));
             perform();
         }
     }
 
-    private void perform(ClientEffect<Caller> effect) {
+    private void perform(ClientInstance sender, ClientEffect<Caller> effect) {
         if (effect instanceof ClientEffect.Send<Caller> send) {
             ByteString bytes = send.envelope();
             mischief.remember(bytes);
             Envelope envelope = new Envelope(
-                    bytes, Digest.of(bytes), role.id(), send.firstOperation(), send.floor(), send.operations());
+                    bytes, Digest.of(bytes), sender, send.firstOperation(), send.floor(), send.operations());
             world.signed(new Signed(world.nowMicros(), role.node(), envelope, honest));
             send(bytes);
         } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
@@ -312,19 +352,30 @@ final class SimClient {
         if (message instanceof SimMessage.Transfer transfer
                 && transfer.message() instanceof TransferMessage.FoundLinks links) {
             world.learn(links.page());
-            core.flush(world.nowMicros());
+            cores.forEach(core -> core.flush(world.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
-            core.receive(from, new Notice.ReadReply(answer.number(), answer.answer()), world.nowMicros());
+            Notice notice = new Notice.ReadReply(answer.number(), answer.answer());
+            cores.forEach(core -> core.receive(from, notice, world.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
-            core.receive(from, refusal.busy(), world.nowMicros());
+            cores.forEach(core -> core.receive(from, refusal.busy(), world.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Answer answer) {
-            core.parse(answer.reply().getLeaf())
-                    .filter(told -> told.isTo(role.id()))
-                    .ifPresentOrElse(told -> receive(from, answer.reply(), told), () -> hear(from, answer.reply()));
+            route(from, answer.reply());
         }
+    }
+
+    /** A reply goes to the instance that it names, as on that instance's connection. One that has ended gets nothing. */
+    private void route(int from, SignedReply reply) {
+        for (ClientCore<Caller> core : cores) {
+            Optional<EnvelopeAnswer> told = core.parse(reply.getLeaf()).filter(any -> any.isTo(core.instance()));
+            if (told.isPresent()) {
+                receive(core, from, reply, told.get());
+                return;
+            }
+        }
+        hear(from, reply);
     }
 
     private void hear(int from, SignedReply reply) {
@@ -334,10 +385,10 @@ final class SimClient {
         });
     }
 
-    private void receive(int from, SignedReply reply, EnvelopeAnswer told) {
+    private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer told) {
         long first = told.firstOperation();
         if (honest && !told.settlesNothing() && core.remembers(first)) {
-            world.told(new Told(world.nowMicros(), role.node(), from, first, reply));
+            world.told(new Told(world.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
         }
         core.receive(from, reply, world.nowMicros());
         perform();
@@ -350,9 +401,9 @@ final class SimClient {
             return;
         }
         if (honest) {
-            long first = answered.first().number();
+
             world.answered(
-                    new Answered(world.nowMicros(), role.node(), role.id(), first, answered.replies()),
+                    new Answered(world.nowMicros(), role.node(), answered.first(), answered.replies()),
                     answered.leaf());
         }
         for (int i = 0; i < answered.callers().size(); i++) {

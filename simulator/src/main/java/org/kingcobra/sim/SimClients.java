@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Actor;
@@ -64,6 +65,10 @@ final class SimClients {
                     .map(SimClient::node)
                     .toList();
         }
-        return leaf.client().map(nodes::get).map(List::of).orElse(List.of());
+        return leaf.client()
+                .map(ClientInstance::client)
+                .map(nodes::get)
+                .map(List::of)
+                .orElse(List.of());
     }
 }

@@ -117,7 +117,7 @@ public sealed interface SimMessage {
     record Refusal(Notice.Busy busy) implements SimMessage {
         @Override
         public ByteString bytes() {
-            return busy.client().key();
+            return busy.client().client().key();
         }
 
         @Override

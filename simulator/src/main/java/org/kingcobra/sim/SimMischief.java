@@ -9,6 +9,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -27,6 +28,8 @@ final class SimMischief {
     private final SimClient.Role role;
     private final List<ByteString> old = new ArrayList<>();
     private Optional<ClientFaultKind> current = Optional.empty();
+    /** The instance under which it signs at the moment. */
+    private long instance;
 
     SimMischief(GroupWorld world, SimClient.Role role) {
         this.world = world;
@@ -56,7 +59,8 @@ final class SimMischief {
     }
 
     /** Breaks them with these operations, in place of asking for them as honest clients do. */
-    void instead(long number, List<RequestedOperation> operations) {
+    void instead(long ofInstance, long number, List<RequestedOperation> operations) {
+        instance = ofInstance;
         ClientFaultKind how = current.orElseThrow();
         world.misbehaved(role.node(), how);
         switch (how) {
@@ -146,7 +150,9 @@ final class SimMischief {
 
     private void comeAsMany(List<RequestedOperation> operations) {
         for (int copy = 0; copy < COPIES / 2; copy++) {
-            Identity stranger = world.stranger();
+            boolean isOwnKey = copy % 2 == 1; // A crowd has new keys, and new instances of one key.
+            Identity stranger = isOwnKey ? role.identity() : world.stranger();
+            instance++;
             long number = world.freshOperation(stranger.id()) + random().below(GAP_MAX);
             sendToAll(signed(stranger, number, number, operations));
         }
@@ -172,12 +178,13 @@ final class SimMischief {
     }
 
     private ByteString signed(Identity who, long first, long floor, List<RequestedOperation> operations) {
-        ByteString bytes = new EnvelopeSigner(world.genesis().groupId(), who).sign(first, floor, operations);
+        ByteString bytes = new EnvelopeSigner(world.genesis().groupId(), who, instance).sign(first, floor, operations);
         boolean canBeOrdered =
                 first >= 1 && first <= Long.MAX_VALUE - operations.size() && floor >= 1 && floor <= first;
         if (canBeOrdered) {
             remember(bytes);
-            Envelope envelope = new Envelope(bytes, Digest.of(bytes), who.id(), first, floor, operations);
+            Envelope envelope = new Envelope(
+                    bytes, Digest.of(bytes), new ClientInstance(who.id(), instance), first, floor, operations);
             world.signed(new Signed(world.nowMicros(), role.node(), envelope, false));
         }
         return bytes;

@@ -30,6 +30,9 @@ public final class Simulation {
 
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
 
+    /** In a third of the schedules, several instances share each client's key. */
+    private static final List<Integer> INSTANCES = List.of(1, 1, 1, 1, 2, 3);
+
     private static final Observer NOBODY = new Observer() {};
 
     private Simulation() {}
@@ -57,7 +60,8 @@ public final class Simulation {
                 swarm.settings()
                         .with(Swarm.shortcuts(RandomStream.named(seed, "shortcuts")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover"))),
-                load(random, swarm),
+                load(random, swarm)
+                        .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)),
                 swarm.healAtMicros(),
                 false,
                 plan,
@@ -112,7 +116,8 @@ public final class Simulation {
                 new SimGroup.Shape(
                         scenario.replicas(),
                         workload.sized(scenario.load().size()),
-                        ClientPace.of(scenario.load().thinkMicros(), scenario.settings()),
+                        ClientPace.of(scenario.load().thinkMicros(), scenario.settings())
+                                .withInstances(scenario.load().instances()),
                         scenario.settings(),
                         scenario.deployment()));
         RunChecks checks = new RunChecks(group);

@@ -9,6 +9,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.Check.Signed;
@@ -70,7 +71,8 @@ public final class Rogues {
         List<RequestedOperation> operations = List.of(new RequestedOperation(service, payload));
         long floor = Math.max(1, operation);
         ByteString bytes = new EnvelopeSigner(group.parties().groupId(), signer).sign(operation, floor, operations);
-        Envelope envelope = new Envelope(bytes, Digest.of(bytes), signer.id(), operation, floor, operations);
+        Envelope envelope =
+                new Envelope(bytes, Digest.of(bytes), ClientInstance.sole(signer.id()), operation, floor, operations);
         group.tell(watcher -> watcher.asked(new Signed(group.nowMicros(), group.seats(), envelope, false)));
         return bytes;
     }

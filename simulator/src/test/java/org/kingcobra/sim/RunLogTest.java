@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.RunLog.TraceEvent;
@@ -28,7 +29,7 @@ class RunLogTest {
     }
 
     private static void answer(RunLog log, String leaf) {
-        log.answered(new Answered(7, 4, CLIENT, 1, List.of()), ByteString.copyFromUtf8(leaf));
+        log.answered(new Answered(7, 4, new OperationId(CLIENT, 1), List.of()), ByteString.copyFromUtf8(leaf));
     }
 
     @Test

@@ -137,7 +137,7 @@ class SimClientTest {
 
     @Test
     void clientsOfAnOverloadedGroupResendOnBusyAndAreAllAnswered() {
-        ClientPace eager = new ClientPace(10, HOUR_MICROS, HOUR_MICROS, 200);
+        ClientPace eager = new ClientPace(10, HOUR_MICROS, HOUR_MICROS, 200, 1);
         SimGroup crowded = new SimGroup(
                 3, new SimGroup.Shape(4, Workloads.named("counter").sized(new Size(1, 200, 1)), eager, SETTINGS));
         List<SimMessage> messages = new ArrayList<>();

@@ -97,6 +97,7 @@ public final class ProcessGroup implements AutoCloseable {
     public Client client(Identity identity, ClientOptions options) {
         Client client = Clients.connect(config, identity, options);
         clients.add(client);
+        client.awaitConnected();
         return client;
     }
 

@@ -82,19 +82,18 @@ final class ConnectionOptions {
         Identity identity = signer == null ? Identities.generate() : identity(config, signer);
         ClientOptions options =
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
-        Closeable lock = signer == null ? () -> {} : lock(config.keyFolder(), signer + ".lock");
-        try (lock;
-                Client client = connect(config, identity, options, onTimeout)) {
+        try (Client client = Clients.connect(config, identity, options)) {
+            awaitGroup(client, onTimeout);
             return work.run(
                     new TextClient(client, new AddressBook(config.clients()), allowed, System::currentTimeMillis));
         }
     }
 
-    private static Client connect(
-            GroupConfig config, Identity identity, ClientOptions options, Consumer<NotSentException> onTimeout) {
+    private static void awaitGroup(Client client, Consumer<NotSentException> onTimeout) {
         while (true) {
             try {
-                return Clients.connect(config, identity, options);
+                client.awaitConnected();
+                return;
             } catch (NotSentException e) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -112,7 +111,7 @@ final class ConnectionOptions {
         }
     }
 
-    /** Lets processes take turns: a second client with one key would end the first. A read-only folder has no locks. */
+    /** Lets processes take turns at a file. A read-only folder has no locks. */
     Closeable lock(Path folder, String name) throws UsageException, IOException {
         if (!Files.isWritable(folder)) {
             return () -> {};
@@ -122,8 +121,8 @@ final class ConnectionOptions {
         for (long polls = Duration.ofSeconds(timeoutSeconds).dividedBy(LOCK_POLL); channel.tryLock() == null; polls--) {
             if (polls <= 0) {
                 channel.close();
-                throw new UsageException("another process holds " + folder.resolve(name)
-                        + ": a key has one client at a time. Stop that process, or take another key");
+                throw new UsageException(
+                        "another process holds " + folder.resolve(name) + ": stop that process, or try again");
             }
             Uninterruptibles.sleepUninterruptibly(LOCK_POLL);
         }

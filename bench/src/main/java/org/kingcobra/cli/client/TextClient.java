@@ -24,6 +24,7 @@ import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.client.TextReply.Kind;
+import org.kingcobra.mac.LedgerStatus;
 
 /** Executes lines of text under one key. Every method blocks, and is safe to call from any thread. */
 final class TextClient {
@@ -32,6 +33,9 @@ final class TextClient {
 
     /** Begins the answer to a line that has no id. */
     static final String NO_ID = "ERROR ";
+
+    /** How often a payment chooses its coins, if other instances of the key spend them first. */
+    private static final int PAYMENT_TRIES = 8;
 
     private final Client client;
     private final Set<Verb> allowed;
@@ -90,10 +94,10 @@ final class TextClient {
             Optional<IdempotencyKey> key = id.filter(given -> !verb.isQuery())
                     .map(given -> new IdempotencyKey(given, fingerprint, firstSentMicros));
             if (verb != Verb.SEND && verb != Verb.REQUEST) {
-                return run(verb, arguments, key);
+                return run(verb, arguments, key, 1);
             }
             synchronized (coins) {
-                return run(verb, arguments, key);
+                return run(verb, arguments, key, PAYMENT_TRIES);
             }
         } catch (IllegalArgumentException e) {
             return new TextReply(Kind.INVALID, SafeText.line(String.valueOf(e.getMessage())));
@@ -110,7 +114,7 @@ final class TextClient {
         }
     }
 
-    private TextReply run(Verb verb, List<String> arguments, Optional<IdempotencyKey> key) {
+    private TextReply run(Verb verb, List<String> arguments, Optional<IdempotencyKey> key, int tries) {
         Interpreter.Plan plan;
         try {
             plan = interpreter.plan(verb, arguments);
@@ -120,16 +124,28 @@ final class TextClient {
         if (plan.payload().isEmpty()) {
             return new TextReply(Kind.OK, plan.text());
         }
-        if (key.isEmpty()) {
-            return describe(verb, plan.text(), client.execute(plan.service(), plan.payload()));
+        Reply reply = key.isEmpty()
+                ? client.execute(plan.service(), plan.payload())
+                : client.execute(
+                        IdempotencyService.TAG, key.get().command(plan.service(), plan.payload(), plan.text()));
+        if (tries > 1 && hasLostItsCoins(reply)) {
+            return run(verb, arguments, key, tries - 1);
         }
-        Reply reply =
-                client.execute(IdempotencyService.TAG, key.get().command(plan.service(), plan.payload(), plan.text()));
+        if (key.isEmpty()) {
+            return describe(verb, plan.text(), reply);
+        }
         return aboutTheId(verb, reply).orElseGet(() -> {
             TextReply outcome = describe(verb, plan.text(), reply);
             boolean isRecorded = reply.effective() && !reply.is(HostStatus.SERVICE_FAILED);
             return isRecorded ? outcome : makeFinal(verb, key, outcome);
         });
+    }
+
+    private static boolean hasLostItsCoins(Reply reply) {
+        return !reply.effective()
+                && (reply.is(LedgerStatus.HOP_GONE_BY)
+                        || reply.is(LedgerStatus.ALREADY_TRANSFERRED)
+                        || reply.is(LedgerStatus.COIN_IN_ESCROW));
     }
 
     /** Records a refusal before anybody sees it. An earlier outcome wins: a repeated payment finds its coins gone. */

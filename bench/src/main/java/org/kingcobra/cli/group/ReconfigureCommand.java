@@ -253,6 +253,7 @@ final class ReconfigureCommand implements Callable<Integer> {
         Identity identity = GroupFileOptions.checked(() -> config.identity(signer));
         config.passwordWarning(signer).ifPresent(this::warn);
         try (Client client = Clients.connect(config, identity)) {
+            client.awaitConnected();
             GroupAuthority authority = new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds));
             spec.commandLine()
                     .getOut()

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.ExactCoins;
@@ -63,6 +65,25 @@ class TextClientTest {
     alice#2 report $R poor-goods => OK accused=bob report=1
     alice#2 report $R poor-goods => OK accused=bob report=1
     """);
+    }
+
+    @Test
+    void twoProcessesOfOneKeyPayAtTheSameTime() throws UsageException {
+        try (TextGroup group = new TextGroup()) {
+            group.run("mint", "mint 12 alice");
+            List<CompletableFuture<List<String>>> processes = Stream.generate(() -> group.asAnotherProcess("alice"))
+                    .limit(2)
+                    .map(process -> CompletableFuture.supplyAsync(
+                            () -> Stream.generate(() -> process.execute("send 1 bob", Optional.empty(), 0)
+                                            .toString())
+                                    .limit(6)
+                                    .toList(),
+                            task -> new Thread(task).start()))
+                    .toList();
+
+            processes.forEach(replies -> assertLinesMatch(Collections.nCopies(6, "OK sent=1 .*"), replies.join()));
+            assertLinesMatch(List.of("OK 12"), List.of(group.run("bob", "balance")));
+        }
     }
 
     @Test

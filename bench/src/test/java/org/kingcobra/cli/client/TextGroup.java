@@ -61,6 +61,11 @@ final class TextGroup implements AutoCloseable {
         return clients.computeIfAbsent(name, unused -> group.client(Identities.wellKnown(name)));
     }
 
+    /** A further instance of the key. */
+    TextClient asAnotherProcess(String name) {
+        return over(group.client(Identities.wellKnown(name)), EnumSet.allOf(Verb.class));
+    }
+
     /** A new one each time, without any memory. */
     TextClient as(String name) {
         return over(client(name), EnumSet.allOf(Verb.class));

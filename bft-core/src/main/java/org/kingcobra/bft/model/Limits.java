@@ -23,7 +23,16 @@ public final class Limits {
     /** How far beyond its floor a client may count (rule 16). */
     public static final int WINDOW_OPERATIONS = 1 << 14;
 
-    /** Results remembered for one client; beyond, the oldest are forgotten until half of it is left. */
+    /** The most instances of one key that a replica serves at the same time. */
+    public static final int CONNECTED_INSTANCES_MAX = 64;
+
+    /** The most instances of one key whose numbers the group remembers. Those that have ended count too. */
+    public static final int REMEMBERED_INSTANCES_MAX = 2 * CONNECTED_INSTANCES_MAX;
+
+    /** Memory for the windows of all instances of one key. A single instance never reaches it. */
+    public static final int REMEMBERED_BYTES_PER_KEY = 24 << 20;
+
+    /** Results remembered for one instance; beyond, the oldest are forgotten until half of it is left. */
     public static final int RESULT_BYTES_PER_CLIENT = 16 << 20;
 
     /**

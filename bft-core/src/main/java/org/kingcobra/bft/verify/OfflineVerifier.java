@@ -26,7 +26,10 @@ import org.kingcobra.bft.model.Genesis;
 
 /** Checks signed commands and replies against a group's configurations. The checks are pure and accept any bytes. */
 public final class OfflineVerifier {
-    /** A command that its client has signed for this group. */
+    /**
+     * A command that its client has signed for this group. Two different commands with equal operation ids are an
+     * equivocation. Equal numbers alone are not, because each instance of a key has numbers of its own.
+     */
     public record SignedCommand(OperationId operation, int service, ByteString payload) {}
 
     /**
@@ -88,7 +91,7 @@ public final class OfflineVerifier {
                 .toOptional()
                 .filter(envelope -> index >= 0 && index < envelope.operations().size())
                 .map(envelope -> new SignedCommand(
-                        new OperationId(envelope.client(), envelope.firstOperation() + index),
+                        envelope.operationId(index),
                         envelope.operations().get(index).service(),
                         envelope.operations().get(index).payload()));
     }

@@ -71,9 +71,13 @@ class StrangersIT {
     @Test
     void aStrangerIsRefusedAtHelloAndLearnsHowToGetAPermit() throws IOException {
         Identity stranger = Identities.generate();
-        var refusal = assertThrows(ClientNotPermittedException.class, () -> Clients.connect(config, stranger));
-        assertTrue(String.valueOf(refusal.getMessage())
-                .contains("reconfigure permit " + stranger.id().abbreviated()));
+        try (Client client = Clients.connect(config, stranger)) {
+            var refusal = assertThrows(
+                    ClientNotPermittedException.class, () -> client.execute(Chronicle.TAG, Chronicle.time()));
+            assertTrue(String.valueOf(refusal.getMessage())
+                    .contains("reconfigure permit " + stranger.id().abbreviated()));
+            assertThrows(ClientNotPermittedException.class, client::awaitConnected);
+        }
         try (Intruder monitor = connect(stranger, Lane.MONITOR_LANE)) {
             assertTrue(monitor.isServed());
         }

@@ -52,6 +52,7 @@ final class ExecutionFaults {
                         SignedEnvelope.parseFrom(envelope).getBody());
                 EnvelopeReply.Builder reply = EnvelopeReply.newBuilder()
                         .setClient(body.getClient())
+                        .setInstance(body.getInstance())
                         .setFirstOperation(body.getFirstOperation());
                 body.getOperationsList()
                         .forEach(operation -> reply.addResults(

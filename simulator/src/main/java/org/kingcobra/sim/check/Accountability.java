@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.client.ReceivedAnswers;
 import org.kingcobra.bft.internal.execution.SignedReplies;
@@ -102,7 +103,7 @@ final class Accountability {
      * that believes an answer. A replica that tells as many different things as a client keeps may go on unblamed.
      */
     static final class Blame implements Check {
-        private record Question(int node, long first) {}
+        private record Question(int node, OperationId first) {}
 
         private record Place(ByteString chainHead, ByteString root) {}
 
@@ -152,7 +153,7 @@ final class Accountability {
         public void told(Told event) {
             try {
                 Attestation attestation = Attestation.parseFrom(event.reply().getAttestation());
-                Question question = new Question(event.node(), event.firstOperation());
+                Question question = new Question(event.node(), event.first());
                 Answers answers = questions.computeIfAbsent(
                         question, any -> new Answers(facts.seats().configurationOf(event.node())));
                 answers.add(event.replica(), event.reply(), attestation);
@@ -164,7 +165,7 @@ final class Accountability {
 
         @Override
         public void answered(Answered event) {
-            Question question = new Question(event.node(), event.firstOperation());
+            Question question = new Question(event.node(), event.first());
             Answers answers = questions.computeIfAbsent(
                     question, any -> new Answers(facts.seats().configurationOf(event.node())));
             answers.isAnswered = true;
@@ -201,8 +202,9 @@ final class Accountability {
 
         private void owes(long atMicros, Question question, Answers answers, int faulty, long sequence) {
             if (answers.different.get(faulty).size() < ReceivedAnswers.ANSWERS_PER_REPLICA_MAX) {
-                String what = "client " + question.node() + " was told of operation " + question.first()
-                        + " what f+1 replicas contradict, by replica " + faulty + ", and does not blame it";
+                String what = "client " + question.node() + " was told of operation "
+                        + question.first().number() + " what f+1 replicas contradict, by replica " + faulty
+                        + ", and does not blame it";
                 owed.putIfAbsent(
                         new Owed(question, faulty), new Violation("I11", atMicros, question.node(), sequence, what));
             }
@@ -211,8 +213,7 @@ final class Accountability {
         @Override
         public void blamed(long atMicros, int node, ReplicaFault fault) {
             if (fault.isProof()) {
-                blamed.add(new Owed(
-                        new Question(node, fault.operation().orElseThrow().number()), fault.replica()));
+                blamed.add(new Owed(new Question(node, fault.operation().orElseThrow()), fault.replica()));
             }
         }
 

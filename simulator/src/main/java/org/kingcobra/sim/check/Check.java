@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -16,7 +17,6 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /** Hears what happens in a run, when it happens. Changes nothing. */
@@ -130,18 +130,23 @@ public interface Check {
      *
      * @param replies of operations with consecutive numbers
      */
-    record Answered(long atMicros, int node, ClientId client, long firstOperation, List<Reply> replies) {
+    record Answered(long atMicros, int node, OperationId first, List<Reply> replies) {
         public Answered {
             replies = ImmutableList.copyOf(replies);
+        }
+
+        /** The operation of the reply at an index. */
+        public OperationId operation(int index) {
+            return new OperationId(first.sender(), first.number() + index);
         }
     }
 
     /**
      * What a replica says that an envelope came to, whether or not it is so.
      *
-     * @param firstOperation of the envelope
+     * @param first the first operation of the envelope
      */
-    record Told(long atMicros, int node, int replica, long firstOperation, SignedReply reply) {}
+    record Told(long atMicros, int node, int replica, OperationId first, SignedReply reply) {}
 
     /**
      * A fast read, when it was asked and when answered.

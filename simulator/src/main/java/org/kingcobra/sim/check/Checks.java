@@ -74,7 +74,7 @@ public final class Checks implements Check {
         Reexecution reexecution = new Reexecution(
                 asked,
                 history,
-                new Reexecution.Services(tags, facts.places(), model, facts.signedByReplicas(), clock),
+                new Reexecution.Services(tags, facts.rules(), model, facts.signedByReplicas(), clock),
                 findings);
         List<Check> invariants = ImmutableList.<Check>builder()
                 .add(new Agreement(history, findings)) // first: it writes the history

@@ -56,8 +56,10 @@ final class ClientChecks {
         public void ended(Ending event) {
             long last = 0;
             for (Answered answer : answers) {
-                long operation = answer.firstOperation() + answer.replies().size() - 1;
-                Optional<Windows.Taken> taken = reexecution.windows().taken(answer.client(), operation);
+
+                Optional<Windows.Taken> taken = reexecution
+                        .windows()
+                        .taken(answer.operation(answer.replies().size() - 1));
                 last = Math.max(last, taken.map(Windows.Taken::sequence).orElse(0L));
             }
             for (Standing standing : event.replicas()) {
@@ -94,9 +96,9 @@ final class ClientChecks {
 
         @Override
         public void signed(Signed event) {
-            long first = event.envelope().firstOperation();
+
             for (int i = 0; i < event.envelope().operations().size() && event.honest(); i++) {
-                askedMicros.putIfAbsent(new OperationId(event.envelope().client(), first + i), event.atMicros());
+                askedMicros.putIfAbsent(event.envelope().operationId(i), event.atMicros());
             }
         }
 
@@ -127,8 +129,8 @@ final class ClientChecks {
 
         private void addOperations(Answered answer, List<Ended> to) {
             for (int i = 0; i < answer.replies().size(); i++) {
-                OperationId id = new OperationId(answer.client(), answer.firstOperation() + i);
-                Optional<Windows.Taken> taken = reexecution.windows().taken(id.client(), id.number());
+                OperationId id = answer.operation(i);
+                Optional<Windows.Taken> taken = reexecution.windows().taken(id);
                 Optional<Long> asked = Optional.ofNullable(askedMicros.get(id));
                 if (taken.isPresent() && asked.isPresent()) {
                     to.add(new Ended(
@@ -176,7 +178,7 @@ final class ClientChecks {
 
         private boolean isKnown(Answered event) {
             for (int i = 0; i < event.replies().size(); i++) {
-                var taken = reexecution.windows().taken(event.client(), event.firstOperation() + i);
+                var taken = reexecution.windows().taken(event.operation(i));
                 if (taken.isEmpty()) {
                     return false;
                 }
@@ -201,7 +203,7 @@ final class ClientChecks {
                     event.atMicros(),
                     event.node(),
                     sequence,
-                    "the client of operation " + (event.firstOperation() + index) + " " + what));
+                    "the client of operation " + event.operation(index).number() + " " + what));
         }
     }
 }

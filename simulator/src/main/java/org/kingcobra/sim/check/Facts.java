@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -21,7 +22,7 @@ import org.kingcobra.sim.kernel.SimDisk;
  * What is known of a run beforehand.
  *
  * @param replicas seats, spare ones included
- * @param places for clients whose operations are remembered
+ * @param rules how many clients and instances the group remembers
  * @param seats what can be seen of them at any moment
  * @param signedByReplicas envelopes under the key of a replica, which no client needs to have asked for
  * @param isSaidBy whether a replica has signed an answer
@@ -31,7 +32,7 @@ import org.kingcobra.sim.kernel.SimDisk;
 public record Facts(
         int replicas,
         OrderSettings settings,
-        int places,
+        HostRules rules,
         SeatView seats,
         Function<ByteString, Optional<Envelope>> signedByReplicas,
         BiPredicate<Integer, SignedReply> isSaidBy,

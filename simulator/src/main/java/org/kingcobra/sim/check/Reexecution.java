@@ -17,6 +17,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -34,10 +35,10 @@ import org.kingcobra.sim.check.Model.Order;
  * the workload's {@link Model}, and compares every answer. Stops at the first that differs, since all later ones may.
  */
 final class Reexecution implements Check, Order {
-    /** What is mounted, for how many clients there are places, how it must answer, and what need not have been asked for. */
+    /** What is mounted, how many clients are remembered, how it must answer, and what need not have been asked for. */
     record Services(
             Set<Integer> tags,
-            int places,
+            HostRules rules,
             Model model,
             Function<ByteString, Optional<Envelope>> signedByReplicas,
             AgreedClock clock) {}
@@ -57,7 +58,7 @@ final class Reexecution implements Check, Order {
         this.history = history;
         this.services = services;
         this.findings = findings;
-        this.windows = new Windows(services.places(), services.clock()::isSeated);
+        this.windows = new Windows(services.rules(), services.clock()::isSeated);
     }
 
     /** What the operations came to, so far. */
@@ -77,7 +78,7 @@ final class Reexecution implements Check, Order {
 
     @Override
     public OptionalLong placeOf(OperationId id, RequestedOperation operation) {
-        return windows.taken(id.client(), id.number())
+        return windows.taken(id)
                 .filter(taken -> taken.operation().equals(operation))
                 .map(taken -> OptionalLong.of(taken.place()))
                 .orElse(OptionalLong.empty());
@@ -157,6 +158,7 @@ final class Reexecution implements Check, Order {
             if (reply.isEmpty()) {
                 violation("I6", event, "an envelope of " + envelope.client() + " is ordered and not answered");
             } else if (!reply.get().getClient().equals(envelope.client().key())
+                    || reply.get().getInstance() != envelope.sender().id()
                     || reply.get().getFirstOperation() != envelope.firstOperation()
                     || reply.get().getResultsCount() != envelope.operations().size()) {
                 violation("I2", event, executed(reply.get(), 0) + ", which its client has not signed in this batch");
@@ -211,7 +213,7 @@ final class Reexecution implements Check, Order {
             Ordered command = new Ordered(
                     event.sequence(),
                     number,
-                    new OperationId(envelope.client(), envelope.firstOperation() + index),
+                    envelope.operationId(index),
                     operation.payload(),
                     services.clock().nowMicros(),
                     new Origin(envelope.bytes(), index));

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -12,7 +13,9 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 
 /**
  * The rules of operation numbers (docs/PROTOCOL.md, rule 16), written a second time and as plainly as they read: one
@@ -29,60 +32,82 @@ final class Windows {
     private static final class Window {
         private long floor = 1;
         private long highest;
+        /** The highest number of the key's instances whose place it has inherited. */
+        private long inherited;
+
+        long highestUsed() {
+            return Math.max(Math.max(highest, floor - 1), inherited);
+        }
     }
 
-    private final int places;
+    private final HostRules rules;
     private final Predicate<ClientId> keepsPlace;
     /** Silent for longest first. */
-    private final LinkedHashMap<ClientId, Window> clients = new LinkedHashMap<>();
+    private final LinkedHashMap<ClientInstance, Window> clients = new LinkedHashMap<>();
 
     private final Map<ClientId, Window> replicas = new HashMap<>(); // never iterated
     private final Map<OperationId, Taken> taken = new HashMap<>(); // never iterated
     private long highestForgotten;
     private long takenCount;
 
-    /** @param places for clients beside the replicas */
-    Windows(int places, Predicate<ClientId> keepsPlace) {
+    Windows(HostRules rules, Predicate<ClientId> keepsPlace) {
         this.keepsPlace = keepsPlace;
-        this.places = places;
+        this.rules = rules;
     }
 
+    /** An envelope whose numbers have all expired gets no place for its instance. */
     void open(Envelope envelope, boolean isReplica) {
-        Window window = isReplica
-                ? replicas.computeIfAbsent(envelope.client(), unused -> new Window())
-                : place(envelope.client());
-        window.floor = Math.max(window.floor, envelope.floor());
+        if (isReplica) {
+            replicas.computeIfAbsent(envelope.client(), unused -> new Window());
+        } else if (clients.containsKey(envelope.sender()) || envelope.end() > of(envelope).floor) {
+            place(envelope);
+        }
+        of(envelope).floor = Math.max(of(envelope).floor, envelope.floor());
     }
 
-    /** The client's place, or that of the client which was silent for longest; no number that this one may have used counts again. */
-    private Window place(ClientId client) {
-        Window window = clients.remove(client);
+    /** A newcomer takes the place of a silent instance if it must. No number that this one may have used counts again. */
+    private void place(Envelope envelope) {
+        Window window = of(envelope);
+        if (clients.remove(envelope.sender()) == null) {
+            List<ClientInstance> ofKey = instancesOf(envelope.client());
+            if (ofKey.size() == rules.instancesMax()) {
+                window.inherited = requireNonNull(clients.remove(ofKey.get(0))).highestUsed();
+            } else if (clients.size() == rules.clientsMax()) {
+                ClientInstance silent = clients.keySet().stream()
+                        .filter(any -> !keepsPlace.test(any.client()))
+                        .findFirst()
+                        .orElseThrow();
+                highestForgotten = Math.max(
+                        highestForgotten, requireNonNull(clients.remove(silent)).highestUsed());
+            }
+        }
+        clients.put(envelope.sender(), window);
+    }
+
+    private List<ClientInstance> instancesOf(ClientId key) {
+        return clients.keySet().stream().filter(any -> any.client().equals(key)).toList();
+    }
+
+    /** The window of the envelope's instance, or the one that it would begin with. */
+    private Window of(Envelope envelope) {
+        Window window = replicas.getOrDefault(envelope.client(), clients.get(envelope.sender()));
         if (window == null) {
             window = new Window();
             window.floor = highestForgotten + 1;
-            if (clients.size() == places) {
-                Window silent = requireNonNull(clients.remove(clients.keySet().stream()
-                        .filter(keepsPlace.negate())
-                        .findFirst()
-                        .orElseThrow()));
-                highestForgotten = Math.max(highestForgotten, Math.max(silent.highest, silent.floor - 1));
+            for (ClientInstance other : instancesOf(envelope.client())) {
+                window.floor = Math.max(window.floor, requireNonNull(clients.get(other)).inherited + 1);
             }
         }
-        clients.put(client, window);
         return window;
-    }
-
-    private Window of(ClientId client) {
-        return requireNonNull(replicas.getOrDefault(client, clients.get(client)));
     }
 
     /** What the number alone decides; empty if the operation is to be executed. */
     Optional<Reply> answer(Envelope envelope, int index) {
         long number = envelope.firstOperation() + index;
-        if (number < of(envelope.client()).floor) {
+        if (number < of(envelope).floor) {
             return Optional.of(Reply.refused(HostStatus.EXPIRED));
         }
-        return taken(envelope.client(), number)
+        return taken(envelope.operationId(index))
                 .map(earlier -> earlier.operation().equals(envelope.operations().get(index))
                         ? earlier.reply()
                         : Reply.refused(HostStatus.CONFLICT));
@@ -90,19 +115,19 @@ final class Windows {
 
     /** Whether no operation of the client with a higher number was executed. */
     boolean isLatest(Envelope envelope, int index) {
-        return envelope.firstOperation() + index > of(envelope.client()).highest;
+        return envelope.firstOperation() + index > of(envelope).highest;
     }
 
     void take(Envelope envelope, int index, Reply reply, long sequence) {
-        Window window = of(envelope.client());
+        Window window = of(envelope);
         long number = envelope.firstOperation() + index;
         window.highest = Math.max(window.highest, number);
         taken.put(
-                new OperationId(envelope.client(), number),
+                envelope.operationId(index),
                 new Taken(envelope.operations().get(index), reply, sequence, takenCount++));
     }
 
-    Optional<Taken> taken(ClientId client, long number) {
-        return Optional.ofNullable(taken.get(new OperationId(client, number)));
+    Optional<Taken> taken(OperationId operation) {
+        return Optional.ofNullable(taken.get(operation));
     }
 }

@@ -148,7 +148,7 @@ public final class Timeline implements Observer {
 
     @Override
     public void answered(Answered event, ByteString leaf) {
-        String which = operations(event.firstOperation(), event.replies().size());
+        String which = operations(event.first().number(), event.replies().size());
         add(event.atMicros(), event.node(), Kind.ASKS, "has the answer to " + which);
     }
 

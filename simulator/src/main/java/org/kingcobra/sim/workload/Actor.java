@@ -40,6 +40,11 @@ public interface Actor {
     /** The answers to the oldest operations that were not answered yet. */
     void answered(List<Reply> replies);
 
+    /** Whether it needs every answer. If not, an instance of its client may be killed with operations in flight. */
+    default boolean needsAnswers() {
+        return true;
+    }
+
     /** Whether it has nothing more to ask for. */
     boolean isDone();
 
@@ -73,6 +78,11 @@ public interface Actor {
         @Override
         public void answered(List<Reply> replies) {
             // it would ask for the same whatever the answer
+        }
+
+        @Override
+        public boolean needsAnswers() {
+            return false;
         }
 
         @Override

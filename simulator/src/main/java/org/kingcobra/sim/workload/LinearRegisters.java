@@ -53,7 +53,7 @@ final class LinearRegisters implements Check {
         Envelope envelope = event.envelope();
         for (int i = 0; i < envelope.operations().size(); i++) {
             RequestedOperation operation = envelope.operations().get(i);
-            Asked one = new Asked(new OperationId(envelope.client(), envelope.firstOperation() + i), operation);
+            Asked one = new Asked(envelope.operationId(i), operation);
             if (Register.isReadable(operation) && calledMicros.putIfAbsent(one, event.atMicros()) == null) {
                 asked.add(one);
             }
@@ -63,7 +63,7 @@ final class LinearRegisters implements Check {
     @Override
     public void answered(Answered event) {
         for (int i = 0; i < event.replies().size(); i++) {
-            OperationId id = new OperationId(event.client(), event.firstOperation() + i);
+            OperationId id = event.operation(i);
             answers.put(
                     id,
                     new Operation<>(

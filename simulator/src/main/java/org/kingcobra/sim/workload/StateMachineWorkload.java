@@ -150,10 +150,10 @@ public record StateMachineWorkload(
                 @Override
                 public void answered(Answered event) {
                     for (int i = 0; i < event.replies().size(); i++) {
-                        long number = event.firstOperation() + i;
+                        long number = event.operation(i).number();
                         if (event.replies().get(i).is(HostStatus.SERVICE_FAILED)) {
-                            String what = "the service threw " + thrown.get(new OperationId(event.client(), number))
-                                    + " at operation " + number + ": it is to refuse what it cannot do";
+                            String what = "the service threw " + thrown.get(event.operation(i)) + " at operation "
+                                    + number + ": it is to refuse what it cannot do";
                             findings.add(new Violation("I17", event.atMicros(), event.node(), 0, what));
                         }
                     }

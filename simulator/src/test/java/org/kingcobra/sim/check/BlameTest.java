@@ -31,7 +31,7 @@ class BlameTest {
     }
 
     private void tell(int replica, SignedReply reply) {
-        told.checks.told(new Check.Told(told.nowMicros, CLIENT, replica, 1, reply));
+        told.checks.told(new Check.Told(told.nowMicros, CLIENT, replica, new OperationId(told.alice.id(), 1), reply));
     }
 
     private void tell(int replica, long sequence, String leaf) {
@@ -40,7 +40,8 @@ class BlameTest {
 
     private void believe() {
         told.executeEverywhere(told.signed(told.alice, 1, 1));
-        told.checks.answered(new Answered(told.nowMicros, CLIENT, told.alice.id(), 1, List.of(Reply.DONE)));
+        told.checks.answered(
+                new Answered(told.nowMicros, CLIENT, new OperationId(told.alice.id(), 1), List.of(Reply.DONE)));
     }
 
     private void blame(int replica) {

@@ -34,7 +34,7 @@ class ChecksTest {
 
     private void answer(Identity client, long first, String... results) {
         List<Reply> replies = List.of(results).stream().map(Reply::done).toList();
-        told.checks.answered(new Answered(told.nowMicros, 4, client.id(), first, replies));
+        told.checks.answered(new Answered(told.nowMicros, 4, new OperationId(client.id(), first), replies));
     }
 
     private static ByteString leaf(Execution execution, int index) {

@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -27,6 +28,7 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -67,7 +69,7 @@ final class Told {
             new Facts(
                     genesis.replicas().size(),
                     SETTINGS,
-                    8,
+                    new HostRules(1, 1, 8, 1 << 20),
                     new Seats(),
                     bytes -> Optional.empty(),
                     (replica, reply) -> SignedReplies.verifyAnswer(reply, genesis, keys)
@@ -136,7 +138,8 @@ final class Told {
 
     ByteString signed(Identity client, long first, int count) {
         ByteString bytes = secretly(client, first, count);
-        Envelope envelope = new Envelope(bytes, Digest.of(bytes), client.id(), first, first, operations(count));
+        Envelope envelope = new Envelope(
+                bytes, Digest.of(bytes), ClientInstance.sole(client.id()), first, first, operations(count));
         checks.signed(new Signed(nowMicros, 4, envelope, true));
         return bytes;
     }

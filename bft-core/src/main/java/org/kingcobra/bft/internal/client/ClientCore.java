@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -78,7 +79,7 @@ public final class ClientCore<C> {
 
     private final ClientIo<C> io;
     private final Settings settings;
-    private final Identity identity;
+    private final ClientInstance self;
     private final EnvelopeSigner signer;
     private final OperationQueue<C> queue;
     private final InFlight<C> sent = new InFlight<>();
@@ -94,16 +95,23 @@ public final class ClientCore<C> {
     private long lastPartial;
     private Configuration configuration;
 
-    /** @param firstNumber higher than any operation number that the identity has used in this group */
-    public ClientCore(ClientIo<C> io, Settings settings, Identity identity, long firstNumber) {
+    /**
+     * @param instance the id of this {@link ClientInstance}
+     * @param firstNumber higher than any operation number that this instance has used in this group
+     */
+    public ClientCore(ClientIo<C> io, Settings settings, Identity identity, long instance, long firstNumber) {
         this.io = io;
         this.settings = settings;
-        this.identity = identity;
-        this.signer = new EnvelopeSigner(io.genesis().groupId(), identity);
+        this.self = new ClientInstance(identity.id(), instance);
+        this.signer = new EnvelopeSigner(io.genesis().groupId(), identity, instance);
         this.queue = new OperationQueue<>(settings, firstNumber);
         this.configuration = io.configuration();
         this.reads = new UnorderedReads<>(configuration, settings.readMicros(), queue, effects::add);
         this.backoff = new Backoff<>(configuration.size(), settings, effects::add);
+    }
+
+    public ClientInstance instance() {
+        return self;
     }
 
     /** What is to be done since this was last asked. */
@@ -247,9 +255,8 @@ public final class ClientCore<C> {
     /** A replica may send anything. Only answers to this client's own envelopes count. */
     public void receive(int replica, SignedReply reply, long nowMicros) {
         Optional<EnvelopeAnswer> answer = sent.parse(reply.getLeaf())
-                .filter(told -> told.isTo(identity.id())
-                        && told.firstOperation() >= 1
-                        && SignedReplies.isOfAPossibleBatch(reply));
+                .filter(told ->
+                        told.isTo(self) && told.firstOperation() >= 1 && SignedReplies.isOfAPossibleBatch(reply));
         if (answer.isEmpty()) {
             effects.add(new ClientEffect.Unasked<>(replica, reply));
             return;
@@ -290,7 +297,7 @@ public final class ClientCore<C> {
         if (notice instanceof Notice.ReadReply read) {
             reads.receive(replica, read.number(), read.answer(), nowMicros);
             flush(nowMicros);
-        } else if (notice instanceof Notice.Busy busy && busy.client().equals(identity.id())) {
+        } else if (notice instanceof Notice.Busy busy && busy.client().equals(self)) {
             sent.awaited(busy.firstOperation())
                     .filter(envelope -> !envelope.isOverdue())
                     .ifPresent(envelope -> backoff.refused(envelope, replica, busy.reason(), nextNumber(), nowMicros));
@@ -329,7 +336,7 @@ public final class ClientCore<C> {
     }
 
     private OperationId operation(long number) {
-        return new OperationId(identity.id(), number);
+        return new OperationId(self, number);
     }
 
     /** When it wants a {@link #tick}. */
@@ -361,7 +368,11 @@ public final class ClientCore<C> {
 
     /** The reply to an operation whose outcome was open and that was answered since. */
     public Optional<Reply> lateReply(OperationId operation) {
-        checkArgument(operation.client().equals(identity.id()), "expected an operation of %s", identity.id());
+        checkArgument(
+                operation.sender().equals(self),
+                "expected an operation of %s, got one of %s: only a request id can be retried by another instance",
+                self,
+                operation.sender());
         return sent.replyTo(operation.number());
     }
 

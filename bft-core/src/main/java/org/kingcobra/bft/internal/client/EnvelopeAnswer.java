@@ -11,7 +11,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Wire;
 
 /**
@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.Wire;
  * @param replies of its first operations; from the first that is to be asked again on, none is here
  * @param told how many operations it speaks of
  */
-public record EnvelopeAnswer(ByteString client, long firstOperation, List<Reply> replies, int told) {
+public record EnvelopeAnswer(ByteString client, long instance, long firstOperation, List<Reply> replies, int told) {
     public EnvelopeAnswer {
         replies = ImmutableList.copyOf(replies);
     }
@@ -65,7 +65,8 @@ public record EnvelopeAnswer(ByteString client, long firstOperation, List<Reply>
 
     private static EnvelopeAnswer of(EnvelopeReply reply) {
         List<OperationResult> results = reply.getResultsList();
-        return new EnvelopeAnswer(reply.getClient(), reply.getFirstOperation(), settled(results), results.size());
+        return new EnvelopeAnswer(
+                reply.getClient(), reply.getInstance(), reply.getFirstOperation(), settled(results), results.size());
     }
 
     private static ImmutableList<Reply> settled(List<OperationResult> results) {
@@ -80,8 +81,8 @@ public record EnvelopeAnswer(ByteString client, long firstOperation, List<Reply>
         return settled.build();
     }
 
-    public boolean isTo(ClientId asking) {
-        return client.equals(asking.key());
+    public boolean isTo(ClientInstance asking) {
+        return instance == asking.id() && client.equals(asking.client().key());
     }
 
     /**

@@ -7,6 +7,7 @@ import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Wire;
 
 /** An unsigned message from one replica to a client. The link authenticates it, so it is no evidence. */
@@ -15,14 +16,17 @@ public sealed interface Notice {
     record ReadReply(long number, FastRead.Answer answer) implements Notice {}
 
     /** The replica has no room for an envelope now. */
-    record Busy(ClientId client, long firstOperation, String reason) implements Notice {
+    record Busy(ClientInstance client, long firstOperation, String reason) implements Notice {
         /** The notice for the client that the envelope names; empty if it names none. Checks no signature. */
         public static Optional<Busy> of(ByteString envelope, String reason) {
             try {
                 SignedEnvelope signed = Wire.parse(SignedEnvelope.getDefaultInstance(), envelope);
                 EnvelopeBody body = Wire.parse(EnvelopeBody.getDefaultInstance(), signed.getBody());
                 return body.getClient().size() == ClientId.BYTES
-                        ? Optional.of(new Busy(new ClientId(body.getClient()), body.getFirstOperation(), reason))
+                        ? Optional.of(new Busy(
+                                new ClientInstance(new ClientId(body.getClient()), body.getInstance()),
+                                body.getFirstOperation(),
+                                reason))
                         : Optional.empty();
             } catch (IOException e) {
                 return Optional.empty();

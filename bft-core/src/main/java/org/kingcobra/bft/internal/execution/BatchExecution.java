@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
@@ -53,13 +52,18 @@ final class BatchExecution {
     }
 
     private void execute(Envelope envelope) {
-        ClientWindow window = parts.state().clients.open(envelope.client());
-        window.raiseFloor(envelope.floor());
-        List<Reply> replies = execute(envelope, window);
-        parts.state().clients.close(window);
-        ByteString leaf = WindowCodec.answer(envelope, replies);
+        ClientWindows windows = parts.state().clients;
+        ByteString leaf;
+        if (windows.hasExpiredWithoutWindow(envelope)) {
+            leaf = windows.answerToSpent(envelope); // A replayed envelope takes no place from a running instance.
+        } else {
+            ClientWindow window = windows.open(envelope.sender());
+            window.raiseFloor(envelope.floor());
+            leaf = WindowCodec.answer(envelope, execute(envelope, window));
+            windows.close(window);
+        }
         answerBytes += leaf.size();
-        answers.add(new Execution.Answer(Optional.of(envelope.client()), Optional.empty(), leaf));
+        answers.add(new Execution.Answer(Optional.of(envelope.sender()), Optional.empty(), leaf));
     }
 
     private List<Reply> execute(Envelope envelope, ClientWindow window) {
@@ -120,7 +124,7 @@ final class BatchExecution {
         Ordered command = new Ordered(
                 sequence,
                 commandIndex++,
-                new OperationId(envelope.client(), envelope.firstOperation() + index),
+                envelope.operationId(index),
                 operation.payload(),
                 timeBefore,
                 new Origin(envelope.bytes(), index));

@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Page;
 
 /**
- * One client's executed operations and their results, from its floor upwards (rule 16). Results are kept within a
+ * One instance's executed operations and their results, from its floor upwards (rule 16). Results are kept within a
  * limit. That an operation above the floor was executed is never forgotten.
  */
 final class ClientWindow {
-    private final ClientId client;
+    private final ClientInstance owner;
+    private final long keyWatermark;
     private final long openedAt;
     private final TreeMap<Long, ExecutedRun> runs = new TreeMap<>();
     private final WindowHistory history = new WindowHistory();
@@ -33,9 +34,11 @@ final class ClientWindow {
      * A window in which nothing was executed.
      *
      * @param openedAt the sequence of the first batch after which it is in force
+     * @param keyWatermark above all numbers of the key's instances whose place this one has inherited; 0 if there are none
      */
-    ClientWindow(ClientId client, long floor, long openedAt) {
-        this.client = client;
+    ClientWindow(ClientInstance owner, long floor, long openedAt, long keyWatermark) {
+        this.owner = owner;
+        this.keyWatermark = keyWatermark;
         this.floor = floor;
         this.openedAt = openedAt;
     }
@@ -56,8 +59,17 @@ final class ClientWindow {
         return openedAt;
     }
 
-    ClientId client() {
-        return client;
+    ClientInstance owner() {
+        return owner;
+    }
+
+    long keyWatermark() {
+        return keyWatermark;
+    }
+
+    /** The watermark that must stand in for this window when it is dropped. */
+    long watermarkWhenDropped() {
+        return Math.max(firstFree(), keyWatermark);
     }
 
     long floor() {

@@ -3,19 +3,21 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.MapEntry;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.EntryPages;
@@ -24,26 +26,31 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 
 /**
- * Every client's window. Not journaled: what was executed is remembered whether or not it was refused. All windows together stay
- * within a limit:
+ * The window of each client instance. It is not journaled: an operation stays executed even if it was refused.
  *
  * <ul>
- *   <li>When all places are taken, the client that was silent for longest loses its own to a newcomer. From then on every number that it
- *       may have used, or a lower one, has expired for all clients without a window; so nothing is executed twice.
- *   <li>While results take more than half of the bytes, those of the client that was silent for longest are forgotten.
- *   <li>Otherwise a whole window that holds none is cut, down to its floor, which keeps what the client once sent from being executed again.
+ *   <li>A key has a limited number of places. Its next instance takes the place of the key's instance that was silent for
+ *       longest. That raises the key's watermark, which binds no other key.
+ *   <li>When all places of the group are taken, a newcomer takes that of the instance that was silent for longest. That
+ *       raises the watermark of all keys.
+ *   <li>Numbers below a watermark have expired for instances without a window, so nothing is executed twice.
+ *   <li>The memory of one key is limited, and so is that of all keys. While results take more than half of it, the
+ *       instance that was silent for longest loses its results. Otherwise a window without results is cut down to a floor.
  * </ul>
  */
 final class ClientWindows implements ReplicatedCollection {
     /** Stands for all clients that have no window: below its floor their operations have expired. */
-    private static final ClientId ANYBODY = new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES]));
+    private static final ClientInstance ANYBODY =
+            ClientInstance.sole(new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES])));
 
-    /** A client and the sequence at which it lost its place; 0 for one that has it. */
-    private record Loss(ClientId client, long sequence) implements Comparable<Loss> {
+    private static final Comparator<ClientWindow> SILENT_FIRST = Comparator.comparingLong(ClientWindow::lastActive);
+
+    /** An instance and the sequence at which it lost its place; 0 for one that has it. */
+    private record Loss(ClientInstance owner, long sequence) implements Comparable<Loss> {
         @Override
         public int compareTo(Loss other) {
-            int byClient = client.compareTo(other.client);
-            return byClient != 0 ? byClient : Long.compare(sequence, other.sequence);
+            int byOwner = owner.compareTo(other.owner);
+            return byOwner != 0 ? byOwner : Long.compare(sequence, other.sequence);
         }
     }
 
@@ -51,9 +58,12 @@ final class ClientWindows implements ReplicatedCollection {
     private final Set<ClientId> replicas;
     private Predicate<ClientId> isSeated = client -> false;
     /** Silent for longest first. */
-    private final LinkedHashMap<ClientId, ClientWindow> windows = new LinkedHashMap<>();
+    private final LinkedHashMap<ClientInstance, ClientWindow> windows = new LinkedHashMap<>();
 
-    private ClientWindow anybody = new ClientWindow(ANYBODY, 1, 0);
+    /** The same windows by key. The order of a list is not part of the state. */
+    private final Map<ClientId, List<ClientWindow>> byKey = new LinkedHashMap<>();
+
+    private ClientWindow anybody = new ClientWindow(ANYBODY, 1, 0, 0);
 
     /** What has lost its place in the last sequences, for {@link #wasSpentAfter}. */
     private final TreeMap<Loss, ClientWindow> lost = new TreeMap<>();
@@ -65,7 +75,7 @@ final class ClientWindows implements ReplicatedCollection {
     private final TreeMap<Long, ClientWindow> bare = new TreeMap<>();
 
     /** The windows that have a history, whose ends first first. */
-    private final LinkedHashMap<ClientId, ClientWindow> changing = new LinkedHashMap<>();
+    private final LinkedHashMap<ClientInstance, ClientWindow> changing = new LinkedHashMap<>();
 
     private final EntryPages<Loss, ClientWindow> pages;
     private long bytes;
@@ -83,8 +93,8 @@ final class ClientWindows implements ReplicatedCollection {
         this.pages = new EntryPages<>(new Contents(), rules.pageBytes());
         changed(ANYBODY);
         for (ClientId replica : replicas) {
-            windows.put(replica, new ClientWindow(replica, 1, 0));
-            changed(replica);
+            add(new ClientWindow(ClientInstance.sole(replica), 1, 0, 0));
+            changed(ClientInstance.sole(replica));
         }
     }
 
@@ -96,7 +106,7 @@ final class ClientWindows implements ReplicatedCollection {
     /** Before the first batch: no client may use a number up to this one. */
     void expireUpTo(long number) {
         changing(anybody);
-        anybody = new ClientWindow(ANYBODY, number + 1, 0);
+        anybody = new ClientWindow(ANYBODY, number + 1, 0, 0);
     }
 
     /** All changes from now on are of this batch. */
@@ -120,11 +130,11 @@ final class ClientWindows implements ReplicatedCollection {
     /** To be called before anything of a window changes. */
     private void changing(ClientWindow window) {
         window.changing();
-        changed(window.client());
+        changed(window.owner());
     }
 
-    private void changed(ClientId client) {
-        pages.changed(new Loss(client, 0));
+    private void changed(ClientInstance owner) {
+        pages.changed(new Loss(owner, 0));
     }
 
     /** Also of clients that never come back: what nobody asks for any more is not kept, however many they are. */
@@ -144,21 +154,21 @@ final class ClientWindows implements ReplicatedCollection {
 
     private void keepHistory(ClientWindow changedNow) {
         if (changedNow.history().newest() == sequence && !changedNow.history().isEmpty()) {
-            changing.remove(changedNow.client());
-            changing.put(changedNow.client(), changedNow);
+            changing.remove(changedNow.owner());
+            changing.put(changedNow.owner(), changedNow);
         }
     }
 
-    /** The client's window, to be changed and then {@link #close closed}. */
-    ClientWindow open(ClientId client) {
-        ClientWindow found = windows.remove(client);
+    /** The instance's window, to be changed and then {@link #close closed}. */
+    ClientWindow open(ClientInstance owner) {
+        ClientWindow found = windows.remove(owner);
         if (found == null) {
-            found = new ClientWindow(client, anybody.floor(), sequence); // its own earlier numbers are below
-            if (windows.size() >= rules.clientsMax() + replicas.size()) {
-                forgetTheSilent();
-            }
+            long floor = watermark(owner.client()); // Its own earlier numbers are below.
+            found = new ClientWindow(owner, floor, sequence, makePlaceFor(owner.client()));
+            add(found);
+        } else {
+            windows.put(owner, found);
         }
-        windows.put(client, found);
         changing(found);
         opened++;
         leave(found);
@@ -166,31 +176,62 @@ final class ClientWindows implements ReplicatedCollection {
         return found;
     }
 
-    private void forgetTheSilent() {
-        windows.values().stream()
-                .filter(window -> !isReplica(window.client()))
-                .findFirst()
-                .ifPresent(this::forget);
+    private void add(ClientWindow window) {
+        windows.put(window.owner(), window);
+        byKey.computeIfAbsent(window.owner().client(), unused -> new ArrayList<>(1))
+                .add(window);
     }
 
-    private void forget(ClientWindow silent) {
-        windows.remove(silent.client());
-        changing.remove(silent.client());
+    private List<ClientWindow> windowsOf(ClientId key) {
+        return byKey.getOrDefault(key, List.of());
+    }
+
+    /** Drops a window if the key or the group has no free place. Returns the watermark that the newcomer inherits, or 0. */
+    private long makePlaceFor(ClientId key) {
+        if (windowsOf(key).size() >= rules.instancesMax()) {
+            return drop(Collections.min(windowsOf(key), SILENT_FIRST));
+        }
+        if (windows.size() >= rules.clientsMax() + replicas.size()) {
+            windows.values().stream()
+                    .filter(window -> !isReplica(window.owner().client()))
+                    .findFirst()
+                    .ifPresent(this::dropForAnybody);
+        }
+        return 0;
+    }
+
+    private void dropForAnybody(ClientWindow silent) {
+        changing(anybody);
+        anybody.raiseFloor(drop(silent));
+    }
+
+    /** Returns the watermark that must stand in for the window from now on. */
+    private long drop(ClientWindow silent) {
+        windows.remove(silent.owner());
+        List<ClientWindow> ofKey = windowsOf(silent.owner().client());
+        ofKey.remove(silent);
+        if (ofKey.isEmpty()) {
+            byKey.remove(silent.owner().client());
+        }
+        changing.remove(silent.owner());
         changing(silent);
         leave(silent);
-        changing(anybody);
-        anybody.raiseFloor(silent.firstFree());
         if (silent.openedAt() < sequence) {
             silent.forgetEverything(sequence, rules.window());
-            Loss loss = new Loss(silent.client(), sequence);
+            Loss loss = new Loss(silent.owner(), sequence);
             lost.put(loss, silent);
             pages.changed(loss);
         }
+        return silent.watermarkWhenDropped();
     }
 
     void close(ClientWindow changedWindow) {
         enter(changedWindow);
         keepHistory(changedWindow);
+        List<ClientWindow> ofKey = windowsOf(changedWindow.owner().client());
+        while (sum(ofKey, ClientWindow::bytes) > Limits.REMEMBERED_BYTES_PER_KEY) {
+            forgetSomethingOf(ofKey);
+        }
         while (bytes > rules.rememberedBytesMax()) {
             forgetSomething();
         }
@@ -202,10 +243,32 @@ final class ClientWindows implements ReplicatedCollection {
      */
     private void forgetSomething() {
         boolean sparesResults = bare.isEmpty() || resultBytes > rules.rememberedBytesMax() / 2;
-        ClientWindow silent = (sparesResults ? answering : bare).firstEntry().getValue();
+        shrink((sparesResults ? answering : bare).firstEntry().getValue());
+    }
+
+    /** The same rule within the windows of one key. */
+    private void forgetSomethingOf(List<ClientWindow> ofKey) {
+        boolean sparesResults = sum(ofKey, ClientWindow::resultBytes) > Limits.REMEMBERED_BYTES_PER_KEY / 2
+                || ofKey.stream().noneMatch(window -> window.bytes() > 0 && window.resultBytes() == 0);
+        shrink(ofKey.stream()
+                .filter(window -> window.bytes() > 0 && (window.resultBytes() > 0) == sparesResults)
+                .min(SILENT_FIRST)
+                .orElseThrow());
+    }
+
+    private static long sum(List<ClientWindow> some, ToLongFunction<ClientWindow> bytesOf) {
+        long sum = 0;
+        for (ClientWindow window : some) {
+            sum += bytesOf.applyAsLong(window);
+        }
+        return sum;
+    }
+
+    /** A window loses its results. A window without results loses everything but a floor. */
+    private void shrink(ClientWindow silent) {
         leave(silent);
         changing(silent);
-        if (sparesResults) {
+        if (silent.resultBytes() > 0) {
             silent.forgetResults();
         } else {
             silent.forgetEverything(sequence, rules.window());
@@ -229,50 +292,88 @@ final class ClientWindows implements ReplicatedCollection {
         bare.remove(changing.lastActive());
     }
 
-    private ClientWindow window(ClientId client) {
-        return windows.getOrDefault(client, anybody);
+    /** Numbers below this have expired for the key's instances without a window. */
+    private long watermark(ClientId key) {
+        long watermark = anybody.floor();
+        for (ClientWindow window : windowsOf(key)) {
+            watermark = Math.max(watermark, window.keyWatermark());
+        }
+        return watermark;
+    }
+
+    /** The instance's window, or an empty one at its key's watermark. It must not be changed. */
+    private ClientWindow window(ClientInstance owner) {
+        ClientWindow own = windows.get(owner);
+        return own != null ? own : new ClientWindow(owner, watermark(owner.client()), sequence, 0);
     }
 
     /** Whether every operation of the envelope was executed or has expired. */
     boolean isSpent(Envelope envelope) {
-        return window(envelope.client()).isSpent(envelope.firstOperation(), envelope.end());
+        return window(envelope.sender()).isSpent(envelope.firstOperation(), envelope.end());
+    }
+
+    /** Whether the envelope is spent and its instance has no window. */
+    boolean hasExpiredWithoutWindow(Envelope envelope) {
+        return !windows.containsKey(envelope.sender()) && isSpent(envelope);
     }
 
     /** As {@link #isSpent}, after an earlier batch, at most a window ago. */
     boolean wasSpentAfter(long batch, Envelope envelope) {
-        return windowAfter(batch, envelope.client()).wasSpentAfter(batch, envelope.firstOperation(), envelope.end());
+        ClientWindow now = windows.get(envelope.sender());
+        if (now != null && now.openedAt() <= batch) {
+            return now.wasSpentAfter(batch, envelope.firstOperation(), envelope.end());
+        }
+        long watermark = anybody.history().floorAfter(batch, anybody.floor());
+        for (ClientWindow then : windowsAfter(batch, envelope.client())) {
+            if (then.owner().equals(envelope.sender())) {
+                return then.wasSpentAfter(batch, envelope.firstOperation(), envelope.end());
+            }
+            watermark = Math.max(watermark, then.keyWatermark());
+        }
+        return envelope.end() <= watermark;
     }
 
-    /** The window that the client had after a batch. */
-    private ClientWindow windowAfter(long batch, ClientId client) {
-        ClientWindow now = windows.get(client);
-        if (now != null && now.openedAt() <= batch) {
-            return now;
-        }
-        return Optional.ofNullable(lost.higherEntry(new Loss(client, batch)))
-                .filter(next -> next.getKey().client().equals(client))
-                .map(Map.Entry::getValue)
-                .filter(window -> window.openedAt() <= batch)
-                .orElse(anybody);
+    /** The windows that a key had after a batch. */
+    private List<ClientWindow> windowsAfter(long batch, ClientId key) {
+        List<ClientWindow> then = new ArrayList<>(windowsOf(key));
+        lost.subMap(
+                        new Loss(new ClientInstance(key, Long.MIN_VALUE), 0),
+                        new Loss(new ClientInstance(key, Long.MAX_VALUE), Long.MAX_VALUE))
+                .forEach((loss, window) -> {
+                    if (loss.sequence() > batch) {
+                        then.add(window);
+                    }
+                });
+        then.removeIf(window -> window.openedAt() > batch);
+        return then;
     }
 
     /** The remembered results of a spent envelope. */
     ByteString answerToSpent(Envelope envelope) {
-        List<Reply> replies = new EnvelopeExecution(envelope, window(envelope.client()), index -> {
+        List<Reply> replies = new EnvelopeExecution(envelope, window(envelope.sender()), index -> {
                     throw new IllegalArgumentException("expected a spent envelope");
                 })
                 .replies(answeredBytes -> answeredBytes < Limits.ENVELOPE_RESULT_BYTES_MAX);
         return WindowCodec.answer(envelope, replies);
     }
 
-    /** The lowest operation number of a client above all that were executed or have expired. */
-    long firstFree(ClientId client) {
-        return window(client).firstFree();
+    /** The lowest operation number of an instance above all that were executed or have expired. */
+    long firstFree(ClientInstance owner) {
+        return window(owner).firstFree();
     }
 
-    /** The lowest operation number of a client that has not expired. */
-    long floor(ClientId client) {
-        return window(client).floor();
+    /** As {@link #firstFree}, for all instances of a key, and for a new one. */
+    long firstFreeOfKey(ClientId key) {
+        long free = watermark(key);
+        for (ClientWindow window : windowsOf(key)) {
+            free = Math.max(free, window.firstFree());
+        }
+        return free;
+    }
+
+    /** The lowest operation number of an instance that has not expired. */
+    long floor(ClientInstance owner) {
+        return window(owner).floor();
     }
 
     private boolean isReplica(ClientId client) {
@@ -293,7 +394,10 @@ final class ClientWindows implements ReplicatedCollection {
     private final class Contents implements EntryPages.Entries<Loss, ClientWindow> {
         @Override
         public ByteString encodeKey(Loss loss) {
-            return loss.client().key().concat(Codec.LONG.encode(loss.sequence()));
+            ByteString key = loss.owner().client().key().concat(Codec.LONG.encode(loss.sequence()));
+            return loss.owner().id() == 0
+                    ? key
+                    : key.concat(Codec.LONG.encode(loss.owner().id()));
         }
 
         @Override
@@ -301,7 +405,7 @@ final class ClientWindows implements ReplicatedCollection {
             if (loss.sequence() > 0) {
                 return lost.get(loss);
             }
-            return loss.client().equals(ANYBODY) ? anybody : windows.get(loss.client());
+            return loss.owner().equals(ANYBODY) ? anybody : windows.get(loss.owner());
         }
 
         @Override
@@ -325,6 +429,7 @@ final class ClientWindows implements ReplicatedCollection {
     @Override
     public void restore(List<Page> given) throws MalformedStateException {
         windows.clear();
+        byKey.clear();
         lost.clear();
         answering.clear();
         bare.clear();
@@ -336,18 +441,19 @@ final class ClientWindows implements ReplicatedCollection {
         List<ClientWindow> placed = new ArrayList<>();
         for (WindowCodec.Stored stored : decode(given)) {
             if (stored.forgottenAt() > 0) {
-                lost.put(new Loss(stored.window().client(), stored.forgottenAt()), stored.window());
-            } else if (stored.window().client().equals(ANYBODY)) {
+                lost.put(new Loss(stored.window().owner(), stored.forgottenAt()), stored.window());
+            } else if (stored.window().owner().equals(ANYBODY)) {
                 anybody = stored.window();
             } else {
                 placed.add(stored.window());
             }
         }
-        placed.sort(Comparator.comparingLong(ClientWindow::lastActive));
+        placed.sort(SILENT_FIRST);
         for (ClientWindow restored : placed) {
-            if (windows.put(restored.client(), restored) != null) {
-                throw new MalformedStateException("expected each client once, got " + restored.client() + " twice");
+            if (windows.containsKey(restored.owner())) {
+                throw new MalformedStateException("expected each instance once, got " + restored.owner() + " twice");
             }
+            add(restored);
             enter(restored);
             opened = Math.max(opened, restored.lastActive());
         }
@@ -358,7 +464,7 @@ final class ClientWindows implements ReplicatedCollection {
         windows.values().stream()
                 .filter(restored -> !restored.history().isEmpty())
                 .sorted(Comparator.comparingLong(restored -> restored.history().newest()))
-                .forEach(restored -> changing.put(restored.client(), restored));
+                .forEach(restored -> changing.put(restored.owner(), restored));
     }
 
     private static List<WindowCodec.Stored> decode(List<Page> pages) throws MalformedStateException {

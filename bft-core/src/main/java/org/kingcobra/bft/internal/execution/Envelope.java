@@ -3,9 +3,11 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ByteStrings;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
@@ -16,12 +18,12 @@ import org.kingcobra.bft.model.Limits;
  * @param bytes the whole envelope as received
  * @param digest of the bytes
  * @param firstOperation the number of the first operation, from 1
- * @param floor the lowest number whose reply the client still awaits, from 1 to firstOperation
+ * @param floor the lowest number whose reply the sending instance still awaits, from 1 to firstOperation
  */
 public record Envelope(
         ByteString bytes,
         Digest digest,
-        ClientId client,
+        ClientInstance sender,
         long firstOperation,
         long floor,
         List<RequestedOperation> operations) {
@@ -29,6 +31,15 @@ public record Envelope(
     private static final int ENVELOPE_OBJECT_BYTES = 512;
 
     private static final int OPERATION_OBJECT_BYTES = 64;
+
+    public ClientId client() {
+        return sender.client();
+    }
+
+    /** The id of the operation at an index. */
+    public OperationId operationId(int index) {
+        return new OperationId(sender, firstOperation + index);
+    }
 
     /** The number after that of the last operation. */
     public long end() {

@@ -14,6 +14,7 @@ import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
@@ -158,8 +159,8 @@ public final class EnvelopeCheck implements EnvelopeReader {
     }
 
     private static Envelope envelope(ByteString bytes, Digest digest, EnvelopeBody body) {
-        ClientId client = new ClientId(body.getClient());
-        return new Envelope(bytes, digest, client, body.getFirstOperation(), body.getFloor(), operations(body));
+        ClientInstance sender = new ClientInstance(new ClientId(body.getClient()), body.getInstance());
+        return new Envelope(bytes, digest, sender, body.getFirstOperation(), body.getFloor(), operations(body));
     }
 
     /** The first thing that is wrong with the form of the body, or nothing. */

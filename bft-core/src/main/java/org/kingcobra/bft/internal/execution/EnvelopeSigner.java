@@ -13,8 +13,15 @@ import org.kingcobra.bft.model.Identity;
 public final class EnvelopeSigner {
     private final Digest group;
     private final Identity identity;
+    private final long instance;
 
+    /** A signer for instance 0. */
     public EnvelopeSigner(Digest group, Identity identity) {
+        this(group, identity, 0);
+    }
+
+    public EnvelopeSigner(Digest group, Identity identity, long instance) {
+        this.instance = instance;
         this.group = group;
         this.identity = identity;
     }
@@ -25,7 +32,8 @@ public final class EnvelopeSigner {
                 .setGroup(group.bytes())
                 .setClient(identity.id().key())
                 .setFirstOperation(firstOperation)
-                .setFloor(floor);
+                .setFloor(floor)
+                .setInstance(instance);
         for (RequestedOperation operation : operations) {
             body.addOperations(
                     Operation.newBuilder().setService(operation.service()).setPayload(operation.payload()));

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -30,8 +30,8 @@ public record Execution(
     /**
      * One leaf and whom it is for.
      *
-     * @param client who asked, or empty for an event
+     * @param client the instance that asked, or empty for an event
      * @param topic the event's topic, or empty for a reply
      */
-    public record Answer(Optional<ClientId> client, Optional<String> topic, ByteString leaf) {}
+    public record Answer(Optional<ClientInstance> client, Optional<String> topic, ByteString leaf) {}
 }

@@ -192,7 +192,8 @@ public final class HostCommands {
         if (state.configurations.chain().newest().seatOf(command.client()) < 0) {
             return Reply.refused(HostStatus.NOT_A_REPLICA);
         }
-        boolean isLatest = command.operation().number() >= state.clients.firstFree(command.client());
+        boolean isLatest = command.operation().number()
+                >= state.clients.firstFree(command.operation().sender());
         return isLatest && announcedThisBatch.add(command.client())
                 ? state.versions.announce(command.client(), announcement)
                 : Reply.refused(
@@ -220,7 +221,8 @@ public final class HostCommands {
         if (seat < 0) {
             return Reply.refused(HostStatus.NOT_A_REPLICA);
         }
-        if (state.clients.floor(command.client()) < command.operation().number()) {
+        if (state.clients.floor(command.operation().sender())
+                < command.operation().number()) {
             return Reply.malformed("expected the floor at the number of a rejoin, so that no earlier one comes back");
         }
         if (!newest.votes(seat) && state.configurations.isProposed()) {
@@ -249,7 +251,8 @@ public final class HostCommands {
         if (replica < 0) {
             return Reply.refused(HostStatus.NOT_A_REPLICA);
         }
-        boolean isLatest = command.operation().number() >= state.clients.firstFree(command.client());
+        boolean isLatest = command.operation().number()
+                >= state.clients.firstFree(command.operation().sender());
         if (readThisBatch.get(replica) || !isLatest) {
             return Reply.refused(HostStatus.STALE_CLOCK_READING);
         }

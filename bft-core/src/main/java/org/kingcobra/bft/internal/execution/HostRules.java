@@ -11,7 +11,7 @@ import org.kingcobra.bft.state.Journal;
  * @param window W: whether a batch may be decided at s is judged by the state after s-W, and a membership that is changed at s
  *     begins at s+W (rules 2 and 17)
  * @param checkpointInterval K: of each K and n windows, changes of the membership leave K in peace (rule 11)
- * @param clientsMax clients that have a place beside the replicas: of each some {@value #CLIENT_BYTES} bytes of memory
+ * @param clientsMax instances of clients that have a place beside the replicas: of each some {@value #CLIENT_BYTES} bytes of memory
  * @param rememberedBytesMax memory for what clients' operations came to, and half of that for the answers of one batch
  * @param pageBytes how large the pages of a state are, over which checkpoints are signed
  */
@@ -22,6 +22,7 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
     private static final int CLIENTS_MIN = 1 << 13;
 
     private static final int CLIENTS_MAX = 1 << 18;
+    private static final int INSTANCES_MIN = 4;
     private static final long REMEMBERED_BYTES_MIN = 8L << 20;
     private static final long REMEMBERED_BYTES_MAX = 256L << 20;
 
@@ -54,6 +55,11 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
         long clients = Math.max(CLIENTS_MIN, Math.min(CLIENTS_MAX, heapBytes / 16 / CLIENT_BYTES));
         long remembered = Math.max(REMEMBERED_BYTES_MIN, Math.min(REMEMBERED_BYTES_MAX, heapBytes / 8));
         return new HostRules(window, checkpointInterval, (int) clients, remembered, pageBytes);
+    }
+
+    /** The most places that the instances of one key take. Only groups with very few places have less than the limit. */
+    public int instancesMax() {
+        return Math.max(INSTANCES_MIN, Math.min(Limits.REMEMBERED_INSTANCES_MAX, clientsMax / 4));
     }
 
     /** Results and events of one batch; after them, operations are AHEAD and their envelopes stay pending. */

@@ -63,7 +63,8 @@ public final class HostValidation implements Validation {
      */
     private boolean fitsRole(Envelope envelope) {
         return !host.get().isReplica(envelope.client())
-                || (envelope.bytes().size() <= Limits.REPLICA_ENVELOPE_BYTES_MAX
+                || (envelope.sender().id() == 0
+                        && envelope.bytes().size() <= Limits.REPLICA_ENVELOPE_BYTES_MAX
                         && envelope.operations().size() <= Limits.REPLICA_ENVELOPE_OPERATIONS_MAX
                         && envelope.operations().stream().allMatch(HostCommands::isReplicaCommand)
                         && tellsNoClockTwice(envelope, new TreeSet<>()));
@@ -128,7 +129,8 @@ public final class HostValidation implements Validation {
                     "expected operation numbers that a client can have reached by now, got up to " + (valid.end() - 1));
         } else if (!fitsRole(valid)) {
             return Applicant.refused(
-                    "expected a replica's key to sign only a few of its own commands, and one clock reading at most");
+                    "expected a replica's key to sign only a few of its own commands, and one clock reading at most,"
+                            + " as instance 0");
         }
         return new Applicant(Optional.of(valid.client()), "", !host.get().permits(valid.client()));
     }

@@ -121,9 +121,9 @@ public final class ReplicaHost {
         return parts.state.time.get().nowMicros();
     }
 
-    /** The number with which a client can go on that has nothing on its way, also one that has forgotten its own. */
+    /** A number with which any instance of a key can go on if it has nothing in flight. */
     public long firstFreeOperation(ClientId client) {
-        return Math.max(parts.state.clients.firstFree(client), Limits.freshOperation(sequence));
+        return Math.max(parts.state.clients.firstFreeOfKey(client), Limits.freshOperation(sequence));
     }
 
     /** The membership that decides the next sequence. */

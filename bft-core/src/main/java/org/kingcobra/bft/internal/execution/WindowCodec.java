@@ -14,6 +14,7 @@ import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.PassedRunState;
 import org.kingcobra.bft.internal.wire.RaiseState;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -31,7 +32,9 @@ final class WindowCodec {
     /** @param forgottenAt the sequence at which the client lost its place; 0 if it has it */
     static ByteString encode(ClientWindow window, long forgottenAt) {
         ClientWindowState.Builder state = ClientWindowState.newBuilder()
-                .setClient(window.client().key())
+                .setClient(window.owner().client().key())
+                .setInstance(window.owner().id())
+                .setKeyWatermark(window.keyWatermark())
                 .setFloor(window.floor())
                 .setLastActive(window.lastActive())
                 .setOpenedAt(window.openedAt())
@@ -68,6 +71,7 @@ final class WindowCodec {
     static ByteString answer(Envelope envelope, List<Reply> replies) {
         EnvelopeReply.Builder answer = EnvelopeReply.newBuilder()
                 .setClient(envelope.client().key())
+                .setInstance(envelope.sender().id())
                 .setFirstOperation(envelope.firstOperation());
         replies.forEach(reply -> answer.addResults(encode(reply)));
         return Leaf.newBuilder().setReply(answer).build().toByteString();
@@ -114,8 +118,9 @@ final class WindowCodec {
                 free = run.end();
                 runs.add(run);
             }
+            ClientInstance owner = new ClientInstance(new ClientId(state.getClient()), state.getInstance());
             ClientWindow window =
-                    new ClientWindow(new ClientId(state.getClient()), state.getFloor(), state.getOpenedAt());
+                    new ClientWindow(owner, state.getFloor(), state.getOpenedAt(), state.getKeyWatermark());
             window.restore(state.getLastActive(), runs);
             state.getRaisesList()
                     .forEach(raise ->

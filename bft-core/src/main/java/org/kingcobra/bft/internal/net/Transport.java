@@ -274,6 +274,7 @@ public final class Transport implements AutoCloseable {
         Optional<String> refusal = Greetings.mismatch(own, peers)
                 .or(() -> Greetings.otherHistory(own, peers))
                 .or(() -> ofHandler)
+                .or(() -> handler.refusal(connection))
                 .or(() -> admit(connection));
         connection.send(
                 FrameKind.HELLO,

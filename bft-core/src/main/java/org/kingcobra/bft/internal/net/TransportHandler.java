@@ -34,6 +34,11 @@ public interface TransportHandler {
         verdict.accept(Optional.empty());
     }
 
+    /** The reason to refuse a dialer at this moment, if any. Otherwise it is opened in the same turn of the event loop. */
+    default Optional<String> refusal(Connection connection) {
+        return Optional.empty();
+    }
+
     /** Whether the key is a replica's or the authority's. Its tools have the quotas of a client on the monitor lane. */
     default boolean isOperator(ClientId key) {
         return false;

@@ -2,32 +2,30 @@ package org.kingcobra.bft.internal.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Maps;
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.SeatStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
-import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
@@ -45,11 +43,9 @@ import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.Wire;
 
 /** An application's links to a group: for one client, or for one question about the group's status. */
@@ -59,11 +55,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     /** How long the slowest replicas may take after n-f have answered. */
     private static final Duration GRACE = Duration.ofMillis(250);
 
-    /**
-     * A client skips its predecessor's window, whose operations may still be in flight. It then skips up to so many more
-     * numbers at random, because that predecessor may have found the same number.
-     */
-    private static final int SKIPPED_MAX = 1 << 18;
+    /** While no quorum answers, the delay between two probes doubles up to this. */
+    private static final Duration PROBE_DELAY_MAX = Duration.ofMillis(250);
 
     private final ClientThreads threads;
     private final Transport transport;
@@ -72,8 +65,20 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private final Duration timeout;
     private final AtomicLong lastProbe = new AtomicLong();
     private final Map<Integer, LinkReport> reports = new ConcurrentHashMap<>();
-    private final Set<ClientId> supersededAt = new TreeSet<>();
     private final Object news = new Object();
+
+    /** The running polls for a free operation number, by configuration and history. Guarded by {@link #news}. */
+    private final Map<Configuration, Map<ByteString, FirstOperationPoll>> polls = new HashMap<>();
+
+    private boolean isPolling;
+
+    /** The number of the running poll's first probe. */
+    private long pollFrom;
+
+    /** The result of the last poll; 0 until the client is connected. */
+    private volatile long firstFree;
+
+    private volatile boolean isClosed;
 
     /** A backup has one request at each replica at a time. */
     private final Map<Integer, BackupCall> backupCalls = new ConcurrentHashMap<>();
@@ -117,64 +122,98 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 !config.genesis().replicas().contains(identity.id()),
                 "expected an identity that is no replica of the group");
         ClientEndpoint endpoint = start(config, identity, Lane.CLIENT_LANE, Duration.ofMillis(options.timeoutMillis()));
-        try {
-            long first =
-                    endpoint.firstFreeOperation() + Limits.WINDOW_OPERATIONS + new SecureRandom().nextInt(SKIPPED_MAX);
-            return endpoint.open(identity, options, endpoint.threads.room(), first);
-        } finally {
-            if (endpoint.client().isEmpty()) {
-                endpoint.close();
+        GroupClient client = endpoint.open(identity, options, endpoint.threads.room(), endpoint.session);
+        endpoint.refreshNumber();
+        return client;
+    }
+
+    /** Starts a poll for a number above those of the key's other instances, and so above its watermark. */
+    @Override
+    public void refreshNumber() {
+        synchronized (news) {
+            if (!isPolling) {
+                isPolling = true;
+                long firstProbe = probe();
+                pollFrom = firstProbe;
+                later(() -> pollAgain(firstProbe, POLL), POLL.toNanos());
             }
         }
     }
 
-    private long firstFreeOperation() {
-        long startNanos = System.nanoTime();
-        Map<Configuration, Map<ByteString, FirstOperationPoll>> polls = new HashMap<>();
-        while (System.nanoTime() - startNanos < timeout.toNanos()
-                && !Thread.currentThread().isInterrupted()) {
-            Configuration voters = configurations().newest();
-            Map<ByteString, FirstOperationPoll> byHistory = polls.computeIfAbsent(voters, newest -> new HashMap<>());
-            var unused = probe();
-            await(POLL, () -> {
-                reports.forEach((seat, report) -> {
-                    if (report.hasMark() && !report.getHistory().isEmpty()) {
-                        byHistory
-                                .computeIfAbsent(report.getHistory(), named -> new FirstOperationPoll(voters))
-                                .add(seat, LinkCodec.mark(report.getMark()), report.getFirstFree());
-                    }
-                });
-                return byHistory.values().stream()
-                        .anyMatch(poll -> poll.result().isPresent());
-            });
-            for (Map.Entry<ByteString, FirstOperationPoll> poll : byHistory.entrySet()) {
-                if (poll.getValue().result().isPresent()) {
-                    history = history.or(() -> Optional.of(new Digest(poll.getKey())));
-                    return poll.getValue().result().get();
-                }
+    private void pollAgain(long firstProbe, Duration delay) {
+        synchronized (news) {
+            if (!isPolling || pollFrom != firstProbe || isClosed) {
+                return;
             }
-            failIfNotPermitted();
         }
-        if (Thread.currentThread().isInterrupted()) {
-            throw new NotSentException("interrupted while connecting");
+        var unused = probe();
+        client().orElseThrow().failUnsent(isNotPermitted() ? Duration.ZERO : timeout, this::whyNotConnected);
+        Duration next = Comparators.min(delay.multipliedBy(2), PROBE_DELAY_MAX);
+        later(() -> pollAgain(firstProbe, next), next.toNanos());
+    }
+
+    private void onReport(int seat, LinkReport report) {
+        synchronized (news) {
+            reports.put(seat, report);
+            if (isPolling
+                    && report.getNumber() >= pollFrom
+                    && report.hasMark()
+                    && !report.getHistory().isEmpty()) {
+                FirstOperationPoll poll = polls.computeIfAbsent(configurations().newest(), unused -> new HashMap<>())
+                        .computeIfAbsent(
+                                report.getHistory(),
+                                unused ->
+                                        new FirstOperationPoll(configurations().newest()));
+                poll.add(seat, LinkCodec.mark(report.getMark()), report.getFirstFree());
+                poll.result().ifPresent(number -> endPoll(new Digest(report.getHistory()), number));
+            }
+            news.notifyAll();
         }
+    }
+
+    private void endPoll(Digest ofQuorum, long number) {
+        isPolling = false;
+        polls.clear();
+        history = history.or(() -> Optional.of(ofQuorum));
+        firstFree = number;
+        workers().execute(client().orElseThrow()::connected);
+    }
+
+    @Override
+    public long freshOperation() {
+        return Math.max(super.freshOperation(), firstFree);
+    }
+
+    @Override
+    public void awaitConnected() {
+        await(timeout, () -> firstFree > 0 || isClosed || isNotPermitted());
+        if (isClosed) {
+            throw new GroupClosedException();
+        } else if (firstFree == 0) {
+            throw Thread.currentThread().isInterrupted()
+                    ? new NotSentException("interrupted while connecting")
+                    : whyNotConnected();
+        }
+    }
+
+    private ClientException whyNotConnected() {
         Configuration newest = configurations().newest();
-        throw new NotSentException(
-                "expected " + newest.size().quorum() + " ready replicas within " + timeout.toMillis() + " ms"
-                        + newest.voters().stream()
-                                .map(seat -> "; replica " + seat + ": " + describe(seat))
-                                .collect(Collectors.joining()));
+        return isNotPermitted()
+                ? new ClientNotPermittedException(identity.id())
+                : new NotSentException(
+                        "expected " + newest.size().quorum() + " ready replicas within " + timeout.toMillis() + " ms"
+                                + newest.voters().stream()
+                                        .map(seat -> "; replica " + seat + ": " + describe(seat))
+                                        .collect(Collectors.joining()));
     }
 
     /** Up to 2f replicas may lack a permit that was just acknowledged, so it takes the word of n-f. */
-    private void failIfNotPermitted() {
+    private boolean isNotPermitted() {
         Configuration newest = configurations().newest();
         long refusals = newest.voters().stream()
                 .filter(seat -> transport.problem(seat).endsWith(ClientSessions.NOT_PERMITTED))
                 .count();
-        if (refusals >= newest.size().responsive()) {
-            throw new ClientNotPermittedException(identity.id());
-        }
+        return refusals >= newest.size().responsive();
     }
 
     private String describe(int seat) {
@@ -328,10 +367,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                     .removeIf(seat -> !chain.newest()
                             .key(seat)
                             .equals(configurations().newest().key(seat)));
-            follow(
-                    chain,
-                    Maps.filterValues(chain.newest().seats(), holder -> !supersededAt.contains(holder.key())),
-                    transport);
+            follow(chain, chain.newest().seats(), transport);
         }
     }
 
@@ -373,35 +409,15 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         switch (kind) {
             case CONFIGURATIONS -> learn(payload);
             case EVIDENCE -> judge(payload);
-            case SUPERSEDED -> superseded(seat);
+
             case BACKUP -> {
                 BackupResponse response = Wire.parse(BackupResponse.getDefaultInstance(), payload);
                 Optional.ofNullable(backupCalls.get(seat))
                         .filter(call -> call.number == response.getNumber())
                         .ifPresent(call -> call.response.complete(response));
             }
-            case REPORT -> {
-                reports.put(seat, LinkCodec.report(payload));
-                synchronized (news) {
-                    news.notifyAll();
-                }
-            }
+            case REPORT -> onReport(seat, LinkCodec.report(payload));
             default -> receive(seat, kind, payload);
-        }
-    }
-
-    /** It leaves that replica to the newer client. On the word of f+1 replicas it ends. */
-    private void superseded(int seat) {
-        Configuration newest = configurations().newest();
-        newest.key(seat).ifPresent(supersededAt::add);
-        route(configurations());
-        if (supersededAt.stream()
-                        .filter(key -> newest.votes(newest.seatOf(key)))
-                        .count()
-                > newest.size().f()) {
-            client().ifPresent(ended -> ended.endSoon(() ->
-                    new GroupStoppedException("the group no longer serves this client: a newer one has connected as "
-                            + identity.id() + ". Give each process its own key")));
         }
     }
 
@@ -423,6 +439,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public void close() {
+        isClosed = true;
         transport.close();
         threads.release();
     }

@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.wire.LinkRead;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.Wire;
 
@@ -38,6 +39,9 @@ final class ClientSessions {
 
     /** Subscriptions of all clients together, beyond the first few of each. */
     private static final int SUBSCRIPTIONS_MAX = 1 << 15;
+
+    /** Subscriptions of one key's instances together, beyond the first few of each. */
+    private static final int SUBSCRIPTIONS_PER_KEY_MAX = 1 << 11;
 
     private static final int TOPICS_GUARANTEED = 8;
 
@@ -61,7 +65,7 @@ final class ClientSessions {
         }
     }
 
-    /** One client process. Its answers leave on its newest open connection. */
+    /** One instance of a client. Its answers leave on its newest open connection. */
     private static final class Session implements Inbox.Sender {
         volatile Connection connection;
         final ArrayDeque<Connection> connections = new ArrayDeque<>();
@@ -70,9 +74,10 @@ final class ClientSessions {
         final Set<ReplicaFault> sentProofs = new HashSet<>();
         long configuration;
         volatile boolean isPermitted;
-        private volatile boolean isBanned;
+        private final ConnectedKey key;
 
-        Session(Connection first) {
+        Session(Connection first, ConnectedKey key) {
+            this.key = key;
             connection = first;
             sink = new FrameSink((kind, payload) -> connection.send(kind, payload));
         }
@@ -83,19 +88,27 @@ final class ClientSessions {
         }
 
         void ban(String reason) {
-            isBanned = true;
+            key.isBanned = true;
             connection.banKey(reason);
         }
 
         @Override
         public boolean isBanned() {
-            return isBanned;
+            return key.isBanned;
         }
+    }
+
+    /** The counts and the ban that the connected instances of one key share. */
+    private static final class ConnectedKey {
+        int instances;
+        int subscriptions;
+        volatile boolean isBanned;
     }
 
     private final SmartReplica replica;
     private final Supplier<ConfigurationChain> chain;
-    private final Map<ClientId, Session> sessions = new HashMap<>();
+    private final Map<ClientInstance, Session> sessions = new HashMap<>();
+    private final Map<ClientId, ConnectedKey> keys = new HashMap<>();
     private int subscriptions;
 
     ClientSessions(SmartReplica replica, Supplier<ConfigurationChain> chain) {
@@ -112,6 +125,23 @@ final class ClientSessions {
         }
     }
 
+    /** Refuses one instance too many of a key. The instances that are connected stay. */
+    Optional<String> refusal(Connection connection) {
+        ConnectedKey key = keys.get(connection.key());
+        boolean isOneTooMany = connection.hello().getLane() == Lane.CLIENT_LANE
+                && key != null
+                && key.instances >= Limits.CONNECTED_INSTANCES_MAX
+                && !sessions.containsKey(instanceOf(connection));
+        return isOneTooMany
+                ? Optional.of("this key has " + Limits.CONNECTED_INSTANCES_MAX
+                        + " connected instances, which is the limit: close one, or use another key")
+                : Optional.empty();
+    }
+
+    private static ClientInstance instanceOf(Connection connection) {
+        return new ClientInstance(connection.key(), connection.hello().getSession());
+    }
+
     /** A monitor has no session: it only probes. */
     void open(Connection connection) {
         if (connection.hello().getLane() != Lane.CLIENT_LANE) {
@@ -121,33 +151,35 @@ final class ClientSessions {
             connection.close("expected a client with a key that is no replica's");
             return;
         }
-        Session older = sessions.get(connection.key());
-        if (older != null
-                && older.connection.hello().getSession() != connection.hello().getSession()) {
-            older.connection.send(FrameKind.SUPERSEDED, ByteString.EMPTY);
-            List.copyOf(older.connections).forEach(this::close);
-        }
-        Session session = sessions.computeIfAbsent(connection.key(), unused -> new Session(connection));
+        Session session = sessions.computeIfAbsent(instanceOf(connection), instance -> {
+            ConnectedKey key = keys.computeIfAbsent(instance.client(), unused -> new ConnectedKey());
+            key.instances++;
+            return new Session(connection, key);
+        });
         session.connections.add(connection);
         session.connection = connection;
         session.configuration = Math.max(0, connection.hello().getConfiguration());
         session.sentProofs.clear();
-        replica.replies.attach(connection.key(), session.sink);
+        replica.replies.attach(instanceOf(connection), session.sink);
         inform(session, replica.reported());
     }
 
     void close(Connection connection) {
-        Session session = sessions.get(connection.key());
+        Session session = sessions.get(instanceOf(connection));
         if (session == null || !session.connections.remove(connection)) {
             return;
         }
         if (!session.connections.isEmpty()) {
             session.connection = session.connections.getLast();
         } else {
-            sessions.remove(connection.key());
-            replica.replies.detach(connection.key(), session.sink);
+            sessions.remove(instanceOf(connection));
+            if (--session.key.instances == 0) {
+                keys.remove(connection.key());
+            }
+            replica.replies.detach(instanceOf(connection), session.sink);
             session.topics.forEach(replica.replies::unsubscribe);
             subscriptions -= session.topics.size();
+            session.key.subscriptions -= session.topics.size();
         }
     }
 
@@ -169,11 +201,10 @@ final class ClientSessions {
         }
     }
 
-    /** Frames of a superseded client are dropped. */
+    /** A monitor has no session, so its frames are dropped. */
     void receive(Connection connection, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
-        Session session = sessions.get(connection.key());
-        if (session == null
-                || session.connection.hello().getSession() != connection.hello().getSession()) {
+        Session session = sessions.get(instanceOf(connection));
+        if (session == null || !session.connections.contains(connection)) {
             return;
         }
         switch (kind) {
@@ -211,7 +242,8 @@ final class ClientSessions {
         if (session.topics.containsKey(topic)) {
             return;
         }
-        if (session.topics.size() >= (subscriptions < SUBSCRIPTIONS_MAX ? TOPICS_MAX : TOPICS_GUARANTEED)) {
+        boolean hasRoom = subscriptions < SUBSCRIPTIONS_MAX && session.key.subscriptions < SUBSCRIPTIONS_PER_KEY_MAX;
+        if (session.topics.size() >= (hasRoom ? TOPICS_MAX : TOPICS_GUARANTEED)) {
             session.connection.close("it subscribes to too many topics");
             return;
         }
@@ -228,6 +260,7 @@ final class ClientSessions {
         };
         session.topics.put(topic, sink);
         subscriptions++;
+        session.key.subscriptions++;
         replica.replies.subscribe(topic, sink);
         if (session.topics.size() == 1) {
             checkPermissions(List.of(session));
@@ -253,6 +286,7 @@ final class ClientSessions {
         ReplySink sink = session.topics.remove(topic);
         if (sink != null) {
             subscriptions--;
+            session.key.subscriptions--;
             replica.replies.unsubscribe(topic, sink);
         }
     }

@@ -92,7 +92,7 @@ final class Completions {
     }
 
     private static OperationId following(OperationId first, int index) {
-        return new OperationId(first.client(), first.number() + index);
+        return new OperationId(first.client(), first.instance(), first.number() + index);
     }
 
     /** What an operation came to, or that nobody knows any more. */

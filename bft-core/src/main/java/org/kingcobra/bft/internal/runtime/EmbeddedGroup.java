@@ -2,8 +2,11 @@ package org.kingcobra.bft.internal.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +47,7 @@ import org.kingcobra.bft.internal.runtime.HeapShares.PayloadLimit;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -62,8 +66,12 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     private final Room room;
     private final ReplicaClocks clocks;
     private final Workers workers = new Workers();
+    private final SecureRandom random = new SecureRandom();
     private final Stops stops;
-    private final Map<ClientId, GroupClient> clients = new ConcurrentHashMap<>();
+    private final Map<ClientInstance, GroupClient> clients = new ConcurrentHashMap<>();
+    /** The keys of {@link #clients}, which guards them. */
+    private final Multiset<ClientId> instances = HashMultiset.create();
+
     private final Map<ClientId, Long> nextNumbers = new ConcurrentHashMap<>();
     /** Of clients that this process does not know. */
     private final long firstNumber;
@@ -160,23 +168,32 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
         checkArgument(
                 configurations().lastWith(identity.id()).isEmpty(),
                 "expected an identity that is no replica of the group");
-        return attach(identity, clientOptions, room);
+        return attach(identity, random.nextLong(), clientOptions, room);
     }
 
-    /** A further client of an identity counts on where the last one stopped: under a used number nothing would execute. */
-    GroupClient attach(Identity identity, ClientOptions options, Room operationRoom) {
+    /** The client by which a replica sends its own commands. */
+    GroupClient attachReplica(Identity identity) {
+        return attach(identity, 0, ClientOptions.DEFAULT, new Room(Long.MAX_VALUE));
+    }
+
+    /** A client begins above the numbers of its key's closed clients, and so above the watermark that they leave. */
+    private GroupClient attach(Identity identity, long instance, ClientOptions options, Room operationRoom) {
         synchronized (clients) {
             if (closed) {
                 throw new GroupClosedException();
             }
             checkArgument(
-                    !clients.containsKey(identity.id()),
-                    "%s has a client already: operations are counted by the client",
+                    instances.count(identity.id()) < Limits.CONNECTED_INSTANCES_MAX,
+                    "expected at most %s open clients of %s: close one",
+                    Limits.CONNECTED_INSTANCES_MAX,
                     identity.id());
             long next = nextNumbers.getOrDefault(identity.id(), firstNumber);
-            GroupClient client = new GroupClient(this, options, identity, operationRoom, next);
-            clients.put(identity.id(), client);
-            replicas.forEach(replica -> replica.replies.attach(identity.id(), client));
+            GroupClient client =
+                    new GroupClient(this, options, identity, operationRoom, new GroupClient.Numbering(instance, next));
+            client.connected();
+            clients.put(client.instance(), client);
+            instances.add(identity.id());
+            replicas.forEach(replica -> replica.replies.attach(client.instance(), client));
             if (stops.isGroupStopped()) {
                 client.endSoon(stops::reason);
             }
@@ -189,9 +206,10 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
         synchronized (clients) {
             long fresh = freshOperation();
             nextNumbers.values().removeIf(number -> number <= fresh); // whoever comes back goes on from there
-            nextNumbers.put(client.id(), client.nextNumber());
-            replicas.forEach(replica -> replica.replies.detach(client.id()));
-            clients.remove(client.id());
+            nextNumbers.merge(client.id(), client.nextNumber(), Math::max);
+            replicas.forEach(replica -> replica.replies.detach(client.instance()));
+            clients.remove(client.instance());
+            instances.remove(client.id());
         }
     }
 
@@ -273,13 +291,13 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     public void start(int seat, Identity identity) {
         checkArgument(
                 configurations().newest().key(seat).equals(Optional.of(identity.id()))
-                        && !clients.containsKey(identity.id()),
+                        && !instances.contains(identity.id()),
                 "expected a new key to which the authority has given seat %s",
                 seat);
         launch(
                 seat,
                 () -> ((SmartEngine) engine).start(new ReplicaShell.Member(genesis, seat, identity), newcomer -> {
-                    newcomer.attach(attach(identity, ClientOptions.DEFAULT, new Room(Long.MAX_VALUE)));
+                    newcomer.attach(attachReplica(identity));
                     clients.forEach(newcomer.replies::attach);
                     subscriptions.forEach((sink, topic) -> newcomer.replies.subscribe(topic, sink));
                     watch(newcomer);

@@ -59,6 +59,12 @@ interface GroupAccess {
 
     void subscribe(String topic, ReplySink sink);
 
+    /** As {@link org.kingcobra.bft.Client#awaitConnected}. */
+    default void awaitConnected() {}
+
+    /** An operation has expired, so {@link #freshOperation} may be below a watermark. */
+    default void refreshNumber() {}
+
     /** Waits until the replicas know the subscriptions so far. */
     default void awaitSubscribed() {}
 

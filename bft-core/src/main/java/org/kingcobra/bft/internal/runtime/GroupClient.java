@@ -5,7 +5,10 @@ import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +23,7 @@ import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
@@ -36,6 +40,7 @@ import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -57,6 +62,10 @@ final class GroupClient implements Client, ReplySink {
     private final ClientCore<Awaited> core;
     private final FaultLog faults;
     private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
+    /** Operations that wait for the first connection, oldest first. */
+    private final Map<Awaited, Unsent> unsent = new LinkedHashMap<>();
+
+    private boolean isConnected;
     private boolean lingering;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -64,10 +73,21 @@ final class GroupClient implements Client, ReplySink {
     private @Nullable Supplier<ClientException> end;
 
     /**
-     * @param room for operations that are not answered
-     * @param firstNumber higher than any operation number that the identity has used in this group
+     * Under which ids a client's operations travel.
+     *
+     * @param instance the id of its {@link ClientInstance}
+     * @param firstNumber higher than any operation number that this instance has used in this group
      */
-    GroupClient(GroupAccess group, ClientOptions options, Identity identity, Room room, long firstNumber) {
+    record Numbering(long instance, long firstNumber) {}
+
+    private record Unsent(RequestedOperation operation, boolean isRead, long sinceMicros) {}
+
+    /**
+     * A client that sends nothing until it is {@link #connected}.
+     *
+     * @param room for operations that are not answered
+     */
+    GroupClient(GroupAccess group, ClientOptions options, Identity identity, Room room, Numbering numbering) {
         this.group = group;
         this.options = options;
         this.identity = identity;
@@ -75,7 +95,7 @@ final class GroupClient implements Client, ReplySink {
 
         this.completions = new Completions(group, room);
         this.faults = new FaultLog(identity.id(), group);
-        this.core = new ClientCore<>(new Io(), settings(), identity, firstNumber);
+        this.core = new ClientCore<>(new Io(), settings(), identity, numbering.instance(), numbering.firstNumber());
         this.driver = new ClientDriver(core, group, this::perform);
     }
 
@@ -125,6 +145,9 @@ final class GroupClient implements Client, ReplySink {
         if (effect instanceof ClientEffect.Send<Awaited> send) {
             group.submitToAll(send.envelope());
         } else if (effect instanceof ClientEffect.Answered<Awaited> answered) {
+            if (answered.replies().get(0).is(HostStatus.EXPIRED)) {
+                group.refreshNumber();
+            }
             completions.answer(answered);
         } else if (effect instanceof ClientEffect.SendRead<Awaited> read) {
             group.read(this, read);
@@ -157,6 +180,49 @@ final class GroupClient implements Client, ReplySink {
         return group.genesis().groupId();
     }
 
+    ClientInstance instance() {
+        return core.instance();
+    }
+
+    @Override
+    public void awaitConnected() {
+        group.awaitConnected();
+    }
+
+    /** The group can be reached, and has reported a free operation number. The operations that have waited leave now. */
+    void connected() {
+        driver.act(() -> {
+            isConnected = true;
+            unsent.forEach((caller, waiting) -> {
+                if (waiting.isRead()) {
+                    core.read(waiting.operation(), caller, nowMicros());
+                } else {
+                    core.add(waiting.operation(), caller);
+                }
+            });
+            unsent.clear();
+            core.flush(nowMicros());
+        });
+    }
+
+    /** Fails the operations that have waited at least this long for the first connection. */
+    void failUnsent(Duration waited, Supplier<ClientException> reason) {
+        List<Awaited> failed = driver.actAndGet(() -> takeUnsent(TimeUnit.MICROSECONDS.convert(waited)));
+        if (!failed.isEmpty()) {
+            completions.fail(failed, reason.get());
+        }
+    }
+
+    private List<Awaited> takeUnsent(long waitedMicros) {
+        long now = nowMicros();
+        List<Awaited> taken = unsent.entrySet().stream()
+                .takeWhile(entry -> now - entry.getValue().sinceMicros() >= waitedMicros)
+                .map(Map.Entry::getKey)
+                .toList();
+        taken.forEach(unsent::remove);
+        return taken;
+    }
+
     /** Higher than any operation number that was used. */
     long nextNumber() {
         return driver.actAndGet(core::nextNumber);
@@ -187,6 +253,8 @@ final class GroupClient implements Client, ReplySink {
             if (end != null) {
                 room.give(caller.bytes());
                 throw end.get();
+            } else if (!isConnected) {
+                unsent.put(caller, new Unsent(operation, isRead, nowMicros()));
             } else if (isRead) {
                 core.read(operation, caller, nowMicros());
             } else {
@@ -245,7 +313,7 @@ final class GroupClient implements Client, ReplySink {
     /** Nobody waits for the operation any more: says what may be concluded, unless it was answered at this moment. */
     private Reply abandon(Awaited caller) {
         Optional<OperationId> operation = driver.actAndGet(() -> {
-            if (core.withdraw(caller)) {
+            if (unsent.remove(caller) != null || core.withdraw(caller)) {
                 room.give(caller.bytes());
                 throw new NotSentException("interrupted before the operation left for ordering");
             }
@@ -337,7 +405,7 @@ final class GroupClient implements Client, ReplySink {
     private void end(Supplier<ClientException> reason) {
         List<Awaited> unanswered = driver.actAndGet(() -> {
             end = reason;
-            return core.takeCallers();
+            return ImmutableList.copyOf(Iterables.concat(takeUnsent(0), core.takeCallers()));
         });
         completions.fail(unanswered, reason.get());
     }

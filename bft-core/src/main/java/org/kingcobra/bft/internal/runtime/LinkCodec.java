@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.wire.LinkReadReply;
 import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.internal.wire.LinkService;
 import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Wire;
@@ -123,7 +123,7 @@ public final class LinkCodec {
                         read.hasResult() ? Optional.of(read.getResult()) : Optional.empty()));
     }
 
-    public static Notice busy(ClientId client, ByteString payload) throws InvalidProtocolBufferException {
+    public static Notice busy(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
         LinkBusy busy = Wire.parse(LinkBusy.getDefaultInstance(), payload);
         return new Notice.Busy(client, busy.getFirstOperation(), Connection.printable(busy.getReason()));
     }

@@ -215,9 +215,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         boolean isStarted = false;
         try {
             endpoint.transport.bind(address);
-            GroupClient own = endpoint.open(replica.replies.identity(), OWN_CLIENT, new Room(Long.MAX_VALUE), 1);
+            GroupClient own = endpoint.open(replica.replies.identity(), OWN_CLIENT, new Room(Long.MAX_VALUE), 0);
+            own.connected();
             replica.attach(own);
-            replica.replies.attach(own.id(), own);
+            replica.replies.attach(own.instance(), own);
             replica.onStop(() -> stopSoon(Optional.of(replica.stopReason())));
             if (boots.wasDamaged()) {
                 replica.monitor.damaged("has replaced the damaged file boots/record in its folder");

@@ -37,6 +37,8 @@ final class RecallQuota {
 
     /** Padded envelopes share one quota. */
     private static ClientId clientOf(ByteString envelope) {
-        return Notice.Busy.of(envelope, "").map(Notice.Busy::client).orElse(new ClientId(Digest.ZERO.bytes()));
+        return Notice.Busy.of(envelope, "")
+                .map(busy -> busy.client().client())
+                .orElse(new ClientId(Digest.ZERO.bytes()));
     }
 }

@@ -82,8 +82,8 @@ abstract class RemoteGroup implements GroupAccess {
         routes.keySet().forEach(seat -> send(seat, kind, payload));
     }
 
-    final GroupClient open(Identity identity, ClientOptions options, Room room, long firstNumber) {
-        GroupClient opened = new GroupClient(this, options, identity, room, firstNumber);
+    final GroupClient open(Identity identity, ClientOptions options, Room room, long instance) {
+        GroupClient opened = new GroupClient(this, options, identity, room, new GroupClient.Numbering(instance, 1));
         client = Optional.of(opened);
         return opened;
     }
@@ -171,7 +171,7 @@ abstract class RemoteGroup implements GroupAccess {
             GroupClient receiver = client.get();
             switch (kind) {
                 case REPLY -> receiver.receive(seat, Wire.parse(SignedReply.getDefaultInstance(), payload));
-                case BUSY -> receiver.notice(seat, LinkCodec.busy(receiver.id(), payload));
+                case BUSY -> receiver.notice(seat, LinkCodec.busy(receiver.instance(), payload));
                 case READ_REPLY -> receiver.notice(seat, LinkCodec.readReply(payload));
                 case EVENT -> {
                     LinkEvent event = Wire.parse(LinkEvent.getDefaultInstance(), payload);

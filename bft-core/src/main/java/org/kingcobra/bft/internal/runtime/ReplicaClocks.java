@@ -10,14 +10,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,8 +56,7 @@ final class ReplicaClocks {
 
     ReplicaClocks(EmbeddedGroup group, List<? extends ReplicaShell> replicas, GroupOptions options) {
         this(replicas, options);
-        replicas.forEach(replica -> replica.attach(
-                group.attach(replica.replies.identity(), ClientOptions.DEFAULT, new Room(Long.MAX_VALUE))));
+        replicas.forEach(replica -> replica.attach(group.attachReplica(replica.replies.identity())));
     }
 
     /** For replicas that have their clients already. */

@@ -38,6 +38,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Wire;
@@ -166,7 +167,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public void detach(GroupClient closed) {
-        replica.replies.detach(closed.id());
+        replica.replies.detach(closed.instance());
     }
 
     @Override
@@ -188,7 +189,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public void linked(int seat, Connection connection) {
-        replica.replies.attach(connection.key(), new ClientSessions.FrameSink(connection::send));
+        replica.replies.attach(ClientInstance.sole(connection.key()), new ClientSessions.FrameSink(connection::send));
         connection.send(FrameKind.HEARTBEAT, LinkCodec.encode(replica.executed()));
         connection.send(FrameKind.BOOT_TOKEN, owner.bootToken());
         owner.announceHistory(seat);
@@ -253,6 +254,11 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public void admit(Connection connection, Consumer<Optional<String>> verdict) {
         sessions.admit(connection, verdict);
+    }
+
+    @Override
+    public Optional<String> refusal(Connection connection) {
+        return sessions.refusal(connection);
     }
 
     @Override
@@ -406,6 +412,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                         .filter(key -> routes().values().stream()
                                 .map(Transport.Route::key)
                                 .noneMatch(key::equals))
+                        .map(ClientInstance::sole)
                         .forEach(replica.replies::detach);
                 sessions.informAll();
             });

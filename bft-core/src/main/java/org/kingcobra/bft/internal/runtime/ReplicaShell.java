@@ -116,7 +116,7 @@ abstract class ReplicaShell {
     private boolean isOfAClient(Execution execution) {
         return execution.leaves().stream()
                 .anyMatch(answer -> answer.client()
-                        .filter(client -> !replies.isReplica(client))
+                        .filter(client -> !replies.isReplica(client.client()))
                         .isPresent());
     }
 

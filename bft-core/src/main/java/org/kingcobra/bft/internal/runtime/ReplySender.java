@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -26,7 +27,7 @@ final class ReplySender {
     private final int replica;
     private final Identity identity;
     private final Links links;
-    private final Map<ClientId, ReplySink> clients = new ConcurrentHashMap<>();
+    private final Map<ClientInstance, ReplySink> clients = new ConcurrentHashMap<>();
     private final Map<String, Set<ReplySink>> subscribers = new ConcurrentHashMap<>();
 
     private volatile Configuration configuration;
@@ -96,7 +97,7 @@ final class ReplySender {
     /** Answers a client again that has missed the answer of the batch. */
     void sendAgain(ByteString leaf) {
         Optional<ReplySink> sink = EnvelopeAnswer.parse(leaf)
-                .map(answer -> new ClientId(answer.client()))
+                .map(answer -> new ClientInstance(new ClientId(answer.client()), answer.instance()))
                 .map(clients::get);
         sink.ifPresent(client -> send(client, SignedReplies.recalled(genesis, replica, identity, leaf)));
     }
@@ -114,16 +115,16 @@ final class ReplySender {
                         .orElse(Set.of());
     }
 
-    void attach(ClientId client, ReplySink sink) {
+    void attach(ClientInstance client, ReplySink sink) {
         clients.put(client, sink);
     }
 
     /** Leaves a newer sink of the same client in place. */
-    void detach(ClientId client, ReplySink sink) {
+    void detach(ClientInstance client, ReplySink sink) {
         clients.remove(client, sink);
     }
 
-    void detach(ClientId client) {
+    void detach(ClientInstance client) {
         clients.remove(client);
     }
 

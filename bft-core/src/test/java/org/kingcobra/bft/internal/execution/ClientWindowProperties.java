@@ -17,6 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -27,7 +28,8 @@ class ClientWindowProperties {
 
     @Property(tries = 500)
     void aWindowRemembersWhatAMapFromItsFloorUpwardsWould(@ForAll("steps") List<Step> steps) throws Exception {
-        ClientWindow window = new ClientWindow(ServiceHarness.identity("alice").id(), 1, 0);
+        ClientWindow window = new ClientWindow(
+                ClientInstance.sole(ServiceHarness.identity("alice").id()), 1, 0, 0);
         TreeMap<Long, Long> model = new TreeMap<>();
         for (Step step : steps) {
             long floor = Math.max(window.floor(), window.floor() + step.floorRise);
@@ -72,7 +74,8 @@ class ClientWindowProperties {
 
     @Example
     void theOldestResultsMakeRoomButThatTheirOperationsWereExecutedStays() {
-        ClientWindow window = new ClientWindow(ServiceHarness.identity("alice").id(), 1, 0);
+        ClientWindow window = new ClientWindow(
+                ClientInstance.sole(ServiceHarness.identity("alice").id()), 1, 0, 0);
         int fit = Limits.RESULT_BYTES_PER_CLIENT / Limits.RESULT_BYTES_MAX;
         for (long number = 1; number <= fit + 1; number++) {
             window.remember(run(number, Limits.RESULT_BYTES_MAX));
@@ -84,7 +87,8 @@ class ClientWindowProperties {
 
     @Example
     void aFloorRaisedToTheEndOfAllNumbersForgetsEverything() {
-        ClientWindow window = new ClientWindow(ServiceHarness.identity("alice").id(), 1, 0);
+        ClientWindow window = new ClientWindow(
+                ClientInstance.sole(ServiceHarness.identity("alice").id()), 1, 0, 0);
         window.remember(run(1, 10));
         window.remember(run(1_000, 10));
         window.raiseFloor(Long.MAX_VALUE - 1);

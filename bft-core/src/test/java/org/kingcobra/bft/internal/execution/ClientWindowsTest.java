@@ -9,12 +9,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class ClientWindowsTest {
-    private static final ClientId REPLICA = client("replica");
+    private static final ClientInstance REPLICA = client("replica");
     private static final int BYTES_MAX = 10_000;
 
     private final ClientWindows windows = empty();
@@ -119,7 +119,7 @@ class ClientWindowsTest {
     }
 
     private static ClientWindows empty() {
-        return new ClientWindows(List.of(REPLICA), new HostRules(1, 1, 3, BYTES_MAX));
+        return new ClientWindows(List.of(REPLICA.client()), new HostRules(1, 1, 3, BYTES_MAX));
     }
 
     private static void execute(ClientWindows windows, String client, long number, int resultBytes) {
@@ -130,7 +130,7 @@ class ClientWindowsTest {
         windows.close(window);
     }
 
-    private static ClientId client(String name) {
-        return ServiceHarness.identity(name).id();
+    private static ClientInstance client(String name) {
+        return ClientInstance.sole(ServiceHarness.identity(name).id());
     }
 }

@@ -17,6 +17,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.HostStatus;
@@ -38,9 +39,11 @@ import org.kingcobra.bft.testing.ServiceHarness;
 /** Rule 16 where there are many more clients than places: nothing runs twice, and whoever is new or was forgotten is served. */
 class ForgottenClientsProperties {
     private static final Genesis GENESIS = ServiceHarness.genesis();
+    /** The place in this list is the instance. The last seven have one key. */
     private static final List<Identity> CLIENTS = IntStream.range(0, 12)
-            .mapToObj(i -> ServiceHarness.identity("client " + i))
+            .mapToObj(i -> ServiceHarness.identity("client " + Math.min(i, 5)))
             .toList();
+
     private static final RequestedOperation OPERATION = new RequestedOperation(1, ByteString.EMPTY);
 
     /** One envelope of a batch: a new one of a client, or an old one once more. */
@@ -63,8 +66,8 @@ class ForgottenClientsProperties {
                 new HostRules(2, 8, places, 4_000));
     }
 
-    private static ByteString sign(Identity client, long first, int operations) {
-        return new EnvelopeSigner(GENESIS.groupId(), unsigned(client))
+    private static ByteString sign(int client, long first, int operations) {
+        return new EnvelopeSigner(GENESIS.groupId(), unsigned(CLIENTS.get(client)), client)
                 .sign(first, first, java.util.Collections.nCopies(operations, OPERATION));
     }
 
@@ -83,8 +86,10 @@ class ForgottenClientsProperties {
     }
 
     @Property(tries = 300)
-    void nothingRunsTwiceAndNewcomersAreServed(@ForAll("traffic") List<List<Step>> traffic) throws Exception {
-        ReplicaHost host = host(3);
+    void nothingRunsTwiceAndNewcomersAreServed(
+            @ForAll("traffic") List<List<Step>> traffic, @ForAll @IntRange(min = 3, max = 7) int places)
+            throws Exception {
+        ReplicaHost host = host(places);
         List<ByteString> old = new ArrayList<>();
         Map<Integer, Long> lateNumbers = new TreeMap<>();
         for (List<Step> steps : traffic) {
@@ -101,7 +106,7 @@ class ForgottenClientsProperties {
                 // whoever is late has asked where to start some batches ago
                 long first = step.isLate ? lateNumbers.getOrDefault(client, fresh) : fresh;
                 lateNumbers.put(client, Math.max(first, fresh) + step.operations);
-                ByteString envelope = sign(CLIENTS.get(client), first, step.operations);
+                ByteString envelope = sign(client, first, step.operations);
                 batch.add(envelope);
                 mustBeServed.add(!step.isLate && batch.size() == 1);
                 old.add(envelope);
@@ -127,15 +132,15 @@ class ForgottenClientsProperties {
         ReplicaHost host = host(1);
         for (long first : List.of(Long.MAX_VALUE - 1, 1L << 40, Limits.operationMax(1) + 1)) {
             Execution execution = host.apply(new DecidedBatch(
-                    host.sequence() + 1, List.of(sign(CLIENTS.get(0), first + host.sequence() * first, 1))));
+                    host.sequence() + 1, List.of(sign(0, first + host.sequence() * first, 1))));
             assertEquals(List.of(), execution.leaves());
         }
         long highest = Limits.operationMax(host.sequence() + 1);
         assertNotEquals(
                 List.of(),
-                host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(CLIENTS.get(0), highest, 1))))
+                host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(0, highest, 1))))
                         .leaves());
-        host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(CLIENTS.get(1), highest + 1, 1))));
+        host.apply(new DecidedBatch(host.sequence() + 1, List.of(sign(1, highest + 1, 1))));
         assertTrue(host.firstFreeOperation(CLIENTS.get(2).id()) <= Limits.operationMax(host.sequence()));
     }
 

@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
@@ -27,13 +27,15 @@ import org.kingcobra.bft.testing.ServiceHarness;
  * although floors rose and silent clients were forgotten since; against copies of the state itself.
  */
 class SpentAsOfProperties {
-    private static final List<ClientId> CLIENTS = LongStream.range(0, 4)
-            .mapToObj(i -> ServiceHarness.identity("client " + i).id())
+    /** Three keys with one instance each, and a key with more instances than it has places. */
+    private static final List<ClientInstance> CLIENTS = LongStream.range(0, 9)
+            .mapToObj(i -> new ClientInstance(
+                    ServiceHarness.identity("client " + Math.min(i, 3)).id(), i))
             .toList();
 
     /** So that places and room for results run out all the time. */
     private static HostRules small(int window) {
-        return new HostRules(window, 1, 3, 1_500);
+        return new HostRules(window, 1, window % 2 == 0 ? 3 : 5, 1_500);
     }
 
     /** An envelope: whose, and what of the numbers from 1 to 9. */
@@ -95,7 +97,7 @@ class SpentAsOfProperties {
     }
 
     private static void execute(ClientWindows windows, Envelope envelope) {
-        ClientWindow window = windows.open(envelope.client());
+        ClientWindow window = windows.open(envelope.sender());
         window.raiseFloor(envelope.floor());
         new EnvelopeExecution(envelope, window, index -> Reply.done("twenty bytes of reply"))
                 .replies(resultBytes -> true);

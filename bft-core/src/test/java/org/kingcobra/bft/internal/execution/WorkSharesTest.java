@@ -91,6 +91,17 @@ class WorkSharesTest {
     }
 
     @Test
+    void theInstancesOfAKeyHaveOneShare() {
+        List<RequestedOperation> two =
+                Collections.nCopies(2, new RequestedOperation(1, ByteString.copyFromUtf8(QUARTER)));
+        List<Reply> replies = harness.orderTogether(List.of(
+                new EnvelopeSigner(ServiceHarness.groupId(), ALICE, 1).sign(1, 1, two),
+                new EnvelopeSigner(ServiceHarness.groupId(), ALICE, 2).sign(1, 1, two)));
+
+        assertEquals(List.of("1", "2", "3", "ahead"), texts(replies));
+    }
+
+    @Test
     void aCommandThatNoBatchCanAffordIsRefusedForGood() {
         assertTrue(harness.order(envelope(ALICE, 1, MORE_THAN_A_SHARE)).get(0).is(HostStatus.TOO_MUCH_WORK));
         assertEquals("1", harness.execute(BOB, 1, ByteString.copyFromUtf8("0")).text());

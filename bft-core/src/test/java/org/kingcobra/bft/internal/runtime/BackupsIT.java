@@ -107,13 +107,13 @@ class BackupsIT {
             assertEquals(Optional.of(twoOfThree), next.config.chain().newest().authority());
             assertEquals(40, append(next.client(ALICE), "in the new group"));
             assertEquals("line 39", next.lines(3, 41).get(39));
-            assertThrows(
-                    ClientException.class,
-                    () -> Clients.connect(
-                            next.config, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(500, 2_000)));
-            assertThrows(
-                    ClientException.class,
-                    () -> Clients.connect(group.config, ALICE, ClientOptions.DEFAULT.withTimeouts(500, 1_000)));
+            try (Client stranger = Clients.connect(
+                            next.config, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(500, 2_000));
+                    Client ofOldGroup =
+                            Clients.connect(group.config, ALICE, ClientOptions.DEFAULT.withTimeouts(500, 1_000))) {
+                assertThrows(ClientException.class, stranger::awaitConnected);
+                assertThrows(ClientException.class, ofOldGroup::awaitConnected);
+            }
         }
     }
 

@@ -20,6 +20,7 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 
 /** A group under the contract, with the raw access that attackers have. */
@@ -112,7 +113,7 @@ final class ContractGroup implements AutoCloseable {
     List<Heard> listen(Identity who) {
         List<Heard> heard = new CopyOnWriteArrayList<>();
         ReplySink sink = (replica, reply) -> heard.add(new Heard(replica, reply));
-        group.replicas.forEach(replica -> replica.replies.attach(who.id(), sink));
+        group.replicas.forEach(replica -> replica.replies.attach(ClientInstance.sole(who.id()), sink));
         return heard;
     }
 

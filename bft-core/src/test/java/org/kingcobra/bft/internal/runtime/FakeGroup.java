@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -13,7 +14,9 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
+import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
 /** Four replicas that do what a test says, in the calling thread, and a timer that it winds by hand. */
@@ -28,6 +31,13 @@ final class FakeGroup implements GroupAccess {
     int signatureChecks;
     final List<Integer> resentTo = new ArrayList<>();
     final List<ClientEffect.SendRead<?>> reads = new ArrayList<>();
+
+    /** A connected client: instance 0, which counts from 1. */
+    GroupClient client(ClientOptions options, Identity identity, Room room) {
+        GroupClient client = new GroupClient(this, options, identity, room, new GroupClient.Numbering(0, 1));
+        client.connected();
+        return client;
+    }
 
     /** The envelopes that were handed to the group so far. */
     List<Envelope> envelopes() {

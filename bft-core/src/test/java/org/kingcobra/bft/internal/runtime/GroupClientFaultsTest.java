@@ -22,8 +22,7 @@ import org.kingcobra.bft.model.Identity;
 class GroupClientFaultsTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
 
-    private final GroupClient client =
-            new GroupClient(new FakeGroup(), ClientOptions.DEFAULT, ALICE, new Room(64 << 20), 1);
+    private final GroupClient client = new FakeGroup().client(ClientOptions.DEFAULT, ALICE, new Room(64 << 20));
 
     @Test
     void answersToSomebodyElseAreNotMine() {

@@ -34,19 +34,15 @@ class GroupClientNoticesTest {
     private static final ByteString QUERY = ByteString.copyFromUtf8("?");
 
     private final FakeGroup group = new FakeGroup();
-    private final GroupClient client = new GroupClient(
-            group,
-            ClientOptions.DEFAULT.withEnvelopes(4, 1).withTimeouts(600_000, 600_000),
-            ALICE,
-            new Room(1 << 20),
-            1);
+    private final GroupClient client = group.client(
+            ClientOptions.DEFAULT.withEnvelopes(4, 1).withTimeouts(600_000, 600_000), ALICE, new Room(1 << 20));
 
     private List<CompletableFuture<Reply>> submit(int count) {
         return Stream.generate(() -> client.submit(1, QUERY)).limit(count).toList();
     }
 
     private void busy(int replica, long operation) {
-        client.notice(replica, new Notice.Busy(ALICE.id(), operation, "full"));
+        client.notice(replica, new Notice.Busy(client.instance(), operation, "full"));
     }
 
     private void answer(long operation) {

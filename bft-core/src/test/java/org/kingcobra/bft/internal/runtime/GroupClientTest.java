@@ -303,7 +303,7 @@ class GroupClientTest {
     }
 
     private GroupClient client(ClientOptions options) {
-        return new GroupClient(group, options, ALICE, room, 1);
+        return group.client(options, ALICE, room);
     }
 
     private static List<CompletableFuture<Reply>> submit(GroupClient client, int count) {

@@ -85,6 +85,7 @@ class HistoriesIT {
     void aSecondHistoryReplacesNeitherTheTrueFolderNorAClientsView() throws Exception {
         group.start(0, 1, 2, 3);
         Client early = Clients.connect(group.config, Identities.wellKnown("bob"), IMPATIENT);
+        early.awaitConnected();
         write("true", 3);
         Digest first = status().history().orElseThrow();
         stopAll(3);

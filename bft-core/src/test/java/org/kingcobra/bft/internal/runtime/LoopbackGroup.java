@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
@@ -40,6 +42,9 @@ final class LoopbackGroup implements AutoCloseable {
     static final Identity AUTHORITY = Identities.wellKnown("authority");
 
     final GroupConfig config;
+    /** The services of the replicas that join from now on. */
+    final List<Mount> mounts = new ArrayList<>(List.of(Chronicle.MOUNT));
+
     private final Map<Integer, ReplicaServer> servers = new ConcurrentSkipListMap<>();
     private final List<Runnable> opened = new CopyOnWriteArrayList<>();
 
@@ -71,7 +76,7 @@ final class LoopbackGroup implements AutoCloseable {
     }
 
     ReplicaServer join(int seat, ReplicaOptions options) {
-        ReplicaServer server = Replicas.join(config, seat, options, Chronicle.MOUNT);
+        ReplicaServer server = Replicas.join(config, seat, options, mounts.toArray(Mount[]::new));
         servers.put(seat, server);
         opened.add(server::crash);
         return server;
@@ -104,6 +109,7 @@ final class LoopbackGroup implements AutoCloseable {
     Client client(GroupConfig known, Identity identity) {
         Client client = Clients.connect(known, identity, CLIENT);
         opened.add(client::close);
+        client.awaitConnected();
         return client;
     }
 

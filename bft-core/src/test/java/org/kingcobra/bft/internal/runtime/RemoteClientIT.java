@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.runtime;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.runtime.LoopbackGroup.append;
@@ -13,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupClosedException;
@@ -29,7 +34,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaServer;
@@ -37,6 +41,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 
 /** The contract of {@link Client} over sockets. The tests share one group, whose replica 3 speaks the oldest format. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -87,12 +92,42 @@ class RemoteClientIT {
     }
 
     @Test
-    void aNewClientOfAnOldIdentityExecutesAnewAndEndsItsPredecessor() {
+    void clientsOfOneIdentityWorkSideBySideUpToTheLimit() {
         Identity alice = Identities.generate();
         Client older = group.client(alice);
+        Client newer = group.client(alice);
         long place = append(older, "same");
-        assertEquals(place + 1, append(group.client(alice), "same"));
-        assertThrows(GroupStoppedException.class, () -> append(older, "stale"));
+        assertEquals(place + 1, append(newer, "same"));
+        assertEquals(place + 2, append(older, "same"));
+
+        List<Client> others = IntStream.range(2, Limits.CONNECTED_INSTANCES_MAX)
+                .mapToObj(instance -> group.client(alice))
+                .toList();
+        others.forEach(
+                other -> other.subscribe("linked to all replicas", event -> {}).close());
+        try (Client extra = Clients.connect(group.config, alice, ClientOptions.DEFAULT.withTimeouts(100, 500))) {
+            await(() -> assertThrows(NotSentException.class, () -> append(extra, "too many"))
+                    .toString()
+                    .contains("this key has 64 connected instances"));
+            assertEquals(place + 3, append(older, "same"));
+            others.forEach(Client::close);
+            Awaitility.await()
+                    .atMost(LoopbackGroup.WAIT)
+                    .ignoreException(NotSentException.class)
+                    .untilAsserted(extra::awaitConnected);
+        }
+        assertEquals(List.of(), lines(0, "too many"));
+        assertEquals(List.of(), newer.faults());
+    }
+
+    @Test
+    void aClientMayStartBeforeItsGroup(@TempDir Path folder) throws InterruptedException {
+        try (LoopbackGroup late = new LoopbackGroup(folder, 1);
+                Client client = Clients.connect(late.config, Identities.generate(), LoopbackGroup.CLIENT)) {
+            CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("early"));
+            late.start(0);
+            assertEquals("0", reply.join().text());
+        }
     }
 
     /** The reader's file is wrong: its address of replica 1 leads to replica 0. */
@@ -152,11 +187,18 @@ class RemoteClientIT {
     @Test
     void withoutAQuorumNothingIsSent() {
         GroupConfig cut = group.config.withAddress(0, FreeAddresses.next()).withAddress(1, FreeAddresses.next());
-        String message = assertThrows(
-                        NotSentException.class,
-                        () -> Clients.connect(cut, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(100, 500)))
-                .toString();
-        assertTrue(message.contains("expected 3 ready replicas"), message);
+        Client client = Clients.connect(cut, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(100, 500));
+        CompletableFuture<Reply> waiting;
+        try (client) {
+            String message = assertThrows(NotSentException.class, () -> append(client, "unsent"))
+                    .toString();
+            assertTrue(message.contains("expected 3 ready replicas"), message);
+            assertThrows(NotSentException.class, client::awaitConnected);
+            waiting = client.submitRead(Chronicle.TAG, ByteString.EMPTY);
+        }
+        assertInstanceOf(
+                ClientException.class,
+                assertThrows(CompletionException.class, waiting::join).getCause());
     }
 
     @Test

@@ -32,7 +32,7 @@ class RoomTest {
     private final Room room = new Room(3_000); // for two of them
 
     private GroupClient client(ClientOptions options) {
-        return new GroupClient(group, options, ALICE, room, 1);
+        return group.client(options, ALICE, room);
     }
 
     private static void answer(GroupClient client, long operation) {
