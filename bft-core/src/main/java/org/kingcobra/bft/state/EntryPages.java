@@ -1,5 +1,7 @@
 package org.kingcobra.bft.state;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -25,8 +27,7 @@ import org.kingcobra.bft.state.Page.PageList;
 public final class EntryPages<K extends Comparable<K>, V> {
     /** Of the size of other pages: an entry that changes has the rest of its page encoded again. */
     private static final int SHARE = 8;
-    /** Changes that are remembered whether or not there are as many entries. */
-    /** Small, so that simulations with a few clients reach {@link #forgetWhatCameAndWent}. */
+    /** Changes that are always remembered. Few, so that simulations with a few clients reach {@link #forgetWhatCameAndWent}. */
     private static final int CHANGES_MIN = 4;
 
     /** A page as small as this keeps its bytes: they take less memory than what describes the page. */
@@ -52,7 +53,9 @@ public final class EntryPages<K extends Comparable<K>, V> {
         default void placed(V value, Page page) {}
     }
 
-    private record Item<K extends Comparable<K>, V>(long hash, K key, V value) implements Comparable<Item<K, V>> {
+    /** An entry with its encoded size. Among the changes, a null value stands for a removal. */
+    private record Item<K extends Comparable<K>, V>(
+            long hash, K key, @Nullable V value, int bytes) implements Comparable<Item<K, V>> {
         @Override
         public int compareTo(Item<K, V> other) {
             int byHash = Long.compareUnsigned(hash, other.hash);
@@ -62,7 +65,11 @@ public final class EntryPages<K extends Comparable<K>, V> {
 
     /** The entries whose hashes have the first bits, so many, in common with the lowest of them. */
     private record Leaf<K extends Comparable<K>, V>(
-            long lowest, int depth, List<Item<K, V>> items, long bytes, Page page) {}
+            long lowest, int depth, List<Item<K, V>> items, long bytes, Page page) {
+        boolean covers(long hash) {
+            return Long.numberOfLeadingZeros(hash ^ lowest) >= depth;
+        }
+    }
 
     private final Entries<K, V> entries;
     private final int pageBytes;
@@ -90,7 +97,16 @@ public final class EntryPages<K extends Comparable<K>, V> {
         leaves.clear();
         changed.clear();
         fresh.clear();
-        put(0, 0, List.of(), List.of());
+        put(0, 0, List.of(), 0);
+    }
+
+    /** The contents are now these entries. This is fastest if they come in the order of their pages. */
+    void restore(List<Map.Entry<K, V>> contents) {
+        clear();
+        List<Item<K, V>> items = new ArrayList<>(contents.size());
+        contents.forEach(entry -> items.add(item(entry.getKey(), entry.getValue())));
+        Collections.sort(items);
+        change(leafOf(0), items);
     }
 
     /** What is under this key has changed, appeared or gone. */
@@ -115,9 +131,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
 
     /** All pages as they are now, and stay. */
     public List<Page> all() {
-        if (!changed.isEmpty()) {
-            bringUpToDate();
-        }
+        update();
         if (all == null) {
             List<Page> pages = new ArrayList<>(leaves.size());
             for (Leaf<K, V> leaf : leaves.values()) {
@@ -131,19 +145,43 @@ public final class EntryPages<K extends Comparable<K>, V> {
         return all;
     }
 
-    /** If a codec throws half-way, all that has changed is looked at again the next time. */
-    private void bringUpToDate() {
+    /**
+     * Puts the changed entries into their pages. Only these entries are encoded: a page of immutable values is encoded when
+     * its digest or its bytes are asked for. If a codec throws half-way, all changes are looked at again the next time.
+     */
+    public void update() {
+        if (changed.isEmpty()) {
+            return;
+        }
         fresh.forEach(Page::forgetCopy);
         fresh.clear();
-        TreeMap<Long, TreeMap<K, Long>> byLeaf = new TreeMap<>(Long::compareUnsigned);
+        List<Item<K, V>> changes = new ArrayList<>(changed.size());
         for (K key : changed) {
-            long hash = hash(key);
-            byLeaf.computeIfAbsent(leafOf(hash).lowest(), unused -> new TreeMap<>())
-                    .put(key, hash);
+            changes.add(item(key, entries.get(key)));
         }
-        byLeaf.forEach((lowest, keys) -> change(leafOf(lowest), keys));
-        byLeaf.keySet().forEach(lowest -> merge(leafOf(lowest)));
+        Collections.sort(changes);
+        List<Long> touched = new ArrayList<>();
+        int from = 0;
+        while (from < changes.size()) {
+            Leaf<K, V> leaf = leafOf(changes.get(from).hash());
+            int end = from + 1;
+            while (end < changes.size() && leaf.covers(changes.get(end).hash())) {
+                end++;
+            }
+            change(leaf, changes.subList(from, end));
+            touched.add(leaf.lowest());
+            from = end;
+        }
+        touched.forEach(lowest -> merge(leafOf(lowest)));
         changed.clear();
+    }
+
+    private Item<K, V> item(K key, @Nullable V value) {
+        return new Item<>(
+                hash(key),
+                key,
+                value,
+                value == null ? 0 : entries.encode(key, value).getSerializedSize());
     }
 
     private long hash(K key) {
@@ -154,47 +192,46 @@ public final class EntryPages<K extends Comparable<K>, V> {
         return leaves.floorEntry(hash).getValue();
     }
 
-    private void change(Leaf<K, V> leaf, Map<K, Long> hashes) {
-        List<Item<K, V>> items = new ArrayList<>(leaf.items().size() + hashes.size());
-        for (Item<K, V> item : leaf.items()) {
-            if (!hashes.containsKey(item.key())) {
-                items.add(item);
+    /** Merges ascending changes into a leaf. The entries between them are copied without a look at them. */
+    private void change(Leaf<K, V> leaf, List<Item<K, V>> changes) {
+        List<Item<K, V>> old = leaf.items();
+        List<Item<K, V>> items = new ArrayList<>(old.size() + changes.size());
+        long bytes = leaf.bytes();
+        int next = 0;
+        for (Item<K, V> change : changes) {
+            int found = Collections.binarySearch(old, change);
+            int position = found >= 0 ? found : -found - 1;
+            items.addAll(old.subList(next, position));
+            next = found >= 0 ? position + 1 : position;
+            bytes += change.bytes() - (found >= 0 ? old.get(found).bytes() : 0);
+            if (change.value() != null) {
+                items.add(change);
             }
         }
-        hashes.forEach((key, hash) -> {
-            V value = entries.get(key);
-            if (value != null) {
-                items.add(new Item<>(hash, key, value));
-            }
-        });
-        Collections.sort(items);
-        List<MapEntry> encoded = encodeEach(items);
+        items.addAll(old.subList(next, old.size()));
         replaced(leaf);
-        put(leaf.lowest(), leaf.depth(), items, encoded);
+        put(leaf.lowest(), leaf.depth(), items, bytes);
     }
 
     /** One leaf, or two halves where it would be too large. */
-    private void put(long lowest, int depth, List<Item<K, V>> items, List<MapEntry> encoded) {
-        long bytes = 0;
-        for (MapEntry entry : encoded) {
-            bytes += entry.getSerializedSize();
-        }
+    private void put(long lowest, int depth, List<Item<K, V>> items, long bytes) {
         if (!isOnePage(bytes, items.size(), depth)) {
             long middle = lowest | 1L << (Long.SIZE - 1 - depth);
             int half = 0;
+            long lowerBytes = 0;
             while (half < items.size() && Long.compareUnsigned(items.get(half).hash(), middle) < 0) {
-                half++;
+                lowerBytes += items.get(half++).bytes();
             }
-            put(lowest, depth + 1, items.subList(0, half), encoded.subList(0, half));
-            put(middle, depth + 1, items.subList(half, items.size()), encoded.subList(half, items.size()));
+            put(lowest, depth + 1, items.subList(0, half), lowerBytes);
+            put(middle, depth + 1, items.subList(half, items.size()), bytes - lowerBytes);
             return;
         }
         List<Item<K, V>> kept = List.copyOf(items);
-        Page page = Page.from(() -> encode(kept), chunk(encoded));
+        Page.Source source = () -> encode(kept);
+        boolean keepsBytes = entries.canChange() || bytes <= KEPT_BYTES_MAX;
+        Page page = keepsBytes ? Page.from(source, source.bytes()) : Page.from(source);
         if (entries.canChange()) {
             fresh.add(page);
-        } else if (bytes > KEPT_BYTES_MAX) {
-            page.forgetCopy();
         }
         place(new Leaf<>(lowest, depth, kept, bytes, page));
     }
@@ -213,8 +250,8 @@ public final class EntryPages<K extends Comparable<K>, V> {
     private void place(Leaf<K, V> leaf) {
         all = null;
         leaves.put(leaf.lowest(), leaf);
-        for (Item<K, V> item : leaf.items()) {
-            entries.placed(item.value(), leaf.page());
+        if (entries.canChange()) {
+            leaf.items().forEach(item -> entries.placed(requireNonNull(item.value()), leaf.page()));
         }
     }
 
@@ -243,21 +280,9 @@ public final class EntryPages<K extends Comparable<K>, V> {
     }
 
     private ByteString encode(List<Item<K, V>> items) {
-        return chunk(encodeEach(items));
-    }
-
-    private List<MapEntry> encodeEach(List<Item<K, V>> items) {
-        List<MapEntry> each = new ArrayList<>(items.size());
-        for (Item<K, V> item : items) {
-            each.add(entries.encode(item.key(), item.value()));
-        }
-        return each;
-    }
-
-    private static ByteString chunk(List<MapEntry> encoded) {
         MapChunk.Builder chunk = MapChunk.newBuilder();
-        for (MapEntry entry : encoded) {
-            chunk.addEntries(entry);
+        for (Item<K, V> item : items) {
+            chunk.addEntries(entries.encode(item.key(), requireNonNull(item.value())));
         }
         return chunk.build().toByteString();
     }

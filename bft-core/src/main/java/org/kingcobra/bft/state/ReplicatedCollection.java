@@ -14,6 +14,12 @@ public interface ReplicatedCollection {
      */
     List<Page> pages();
 
+    /**
+     * Does in advance what would make the next {@link #pages()} slow. The host calls this between checkpoints that are far
+     * apart. It changes neither the contents nor their pages.
+     */
+    default void updatePages() {}
+
     /** One digest for the contents as they are now. Equal contents give equal digests. */
     default Digest root() {
         return ownRoot().orElseGet(() -> digestOf(pages()));

@@ -1,8 +1,10 @@
 package org.kingcobra.bft.state;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -92,16 +94,24 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
     }
 
     @Override
+    public void updatePages() {
+        pages.update();
+    }
+
+    @Override
     public void restore(List<Page> given) throws MalformedStateException {
         entries.clear();
-        pages.clear();
+        List<Map.Entry<K, V>> decoded = new ArrayList<>();
         for (Page page : given) {
             for (MapEntry entry : EntryPages.decode(page)) {
-                K key = keys.decode(entry.getKey());
-                if (entries.put(key, values.decode(entry.getValue())) != null) {
-                    throw new MalformedStateException("expected each key once, got " + key + " twice");
-                }
-                pages.changed(key);
+                decoded.add(Map.entry(keys.decode(entry.getKey()), values.decode(entry.getValue())));
+            }
+        }
+        pages.restore(decoded);
+        decoded.sort(Map.Entry.comparingByKey()); // A large tree is filled several times as fast in order.
+        for (Map.Entry<K, V> entry : decoded) {
+            if (entries.put(entry.getKey(), entry.getValue()) != null) {
+                throw new MalformedStateException("expected each key once, got " + entry.getKey() + " twice");
             }
         }
     }
