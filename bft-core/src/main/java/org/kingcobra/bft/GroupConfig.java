@@ -62,7 +62,7 @@ public record GroupConfig(
      * Limits that decide what a batch executes. They are fixed for the life of a group.
      *
      * @param window batches that are ordered at one time
-     * @param checkpointInterval batches between two checkpoints
+     * @param checkpointInterval the fewest batches between two checkpoints; a larger state takes a multiple of it
      * @param clientsMax clients whose operation numbers are remembered
      * @param rememberedBytesMax memory for results that clients may ask for again
      * @param pageBytes the size of a page of the state

@@ -27,6 +27,7 @@ public interface StateMachine {
     /**
      * The whole state; equal states give equal bytes. That holds across versions of the service too: a replica does not
      * start if a restored snapshot comes back with other bytes. While this method throws, replicas keep their whole logs.
+     * A replica asks for it at each checkpoint: when the log has grown by half of the last snapshot, or by 16 MiB.
      */
     ByteString snapshot();
 

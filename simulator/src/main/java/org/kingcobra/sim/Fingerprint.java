@@ -174,7 +174,7 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
     @Override
     public void status(Message.Status message) {
         mix(11).mix(message.membership()).mix(message.regency()).mix(message.synced() ? 1 : 0);
-        mix(message.stopped()).mix(message.executed()).mix(message.stable());
+        mix(message.stopped()).mix(message.executed()).mix(message.stable() + (message.deferred() << Integer.SIZE));
     }
 
     @Override

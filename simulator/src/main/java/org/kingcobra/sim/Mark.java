@@ -11,6 +11,8 @@ public enum Mark {
     /** After one or more that did not start: the next leader failed too. */
     LEADER_CHANGED_TWICE,
     CHECKPOINT_SIGNED,
+    /** At a multiple of K, because too little was logged since the last one. */
+    CHECKPOINT_DEFERRED,
     STATE_TRANSFERRED,
     BATCH_FETCHED,
     DECISION_FETCHED,

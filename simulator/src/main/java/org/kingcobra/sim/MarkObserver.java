@@ -27,7 +27,7 @@ final class MarkObserver implements Observer {
             Message.Decided.class, Mark.DECISION_FETCHED);
 
     private final SimGroup group;
-    private final int checkpointInterval;
+    private final long logLength;
     /** Seats that have said nothing since they started. */
     private final BitSet silent = new BitSet();
     /** Seats that stand still since their disks take nothing. */
@@ -40,7 +40,8 @@ final class MarkObserver implements Observer {
 
     MarkObserver(SimGroup group) {
         this.group = group;
-        this.checkpointInterval = group.settings().checkpointInterval();
+        this.logLength =
+                2L * group.settings().checkpointInterval() + group.settings().window();
     }
 
     @Override
@@ -95,9 +96,11 @@ final class MarkObserver implements Observer {
                 .isPresent()) {
             group.reach(Mark.TIME_AGREED);
         }
-        if (batch.sequence() % checkpointInterval == 0) {
-            checkpointAtMicros = atMicros;
-        }
+    }
+
+    @Override
+    public void summarised(long atMicros, int seat, long sequence, Digest state) {
+        checkpointAtMicros = atMicros;
     }
 
     @Override
@@ -119,6 +122,12 @@ final class MarkObserver implements Observer {
 
     @Override
     public void held(long atMicros, int seat, ResourceUsage usage) {
+        if (group.replica(seat)
+                .order()
+                .filter(order -> order.logEnd() > order.stableSequence() + logLength)
+                .isPresent()) {
+            group.reach(Mark.CHECKPOINT_DEFERRED);
+        }
         if (!group.replica(seat).hears()) {
             stuck.add(seat);
         } else if (stuck.remove(seat) && !group.isByzantine(seat)) {

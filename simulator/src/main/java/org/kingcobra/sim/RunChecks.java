@@ -11,6 +11,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
@@ -243,6 +244,11 @@ final class RunChecks implements Observer {
                     .order()
                     .filter(order -> order.keepsProposal(sequence))
                     .isPresent();
+        }
+
+        @Override
+        public long logEnd(int seat) {
+            return group.replica(seat).order().map(OrderingReplica::logEnd).orElse(0L);
         }
 
         @Override

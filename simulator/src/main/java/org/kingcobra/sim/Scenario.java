@@ -39,6 +39,7 @@ public record Scenario(
     private static final String WITHIN = "within";
     private static final String BEYOND = "beyond";
     private static final String CLOCK = "clock";
+    private static final String DEFERRAL = "d";
     private static final String PING = "+ping";
     private static final String INSTANCES = "+instances";
     private static final String ED25519 = "ED25519";
@@ -158,7 +159,8 @@ public record Scenario(
                 + text(settings.shortcuts())
                 + (settings.pingTimeoutMicros() == OrderSettings.usualPingTimeoutMicros(settings.leaderTimeoutMicros())
                         ? ""
-                        : PING + settings.pingTimeoutMicros());
+                        : PING + settings.pingTimeoutMicros())
+                + (settings.deferralBytesMax() == 0 ? "" : DEFERRAL + settings.deferralBytesMax());
     }
 
     private static String text(Shortcuts shortcuts) {
@@ -248,6 +250,12 @@ public record Scenario(
     }
 
     private static OrderSettings settings(String text) {
+        int deferral = text.indexOf(DEFERRAL);
+        if (deferral >= 0) {
+            return settings(text.substring(0, deferral))
+                    .withDeferralBytesMax(
+                            longNumber(text.substring(deferral + DEFERRAL.length()), "bytes of deferral"));
+        }
         int ping = text.indexOf(PING);
         if (ping >= 0) {
             return settings(text.substring(0, ping))
@@ -258,6 +266,7 @@ public record Scenario(
         return OrderSettings.DEFAULT
                 .withWindow(number(fields.get(0), "a window"), number(fields.get(1), "a checkpoint interval"))
                 .withBatchesUpTo(number(fields.get(2), "envelopes per batch"), number(fields.get(3), "bytes per batch"))
+                .withDeferralBytesMax(0)
                 .withPendingEnvelopesMax(number(fields.get(4), "pending envelopes"))
                 .withTimersMicros(
                         longNumber(fields.get(5), "a leader timeout"),

@@ -59,6 +59,7 @@ public final class Simulation {
                 workload.name(),
                 swarm.settings()
                         .with(Swarm.shortcuts(RandomStream.named(seed, "shortcuts")))
+                        .withDeferralBytesMax(Swarm.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover"))),
                 load(random, swarm)
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)),

@@ -22,6 +22,7 @@ import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 class FailoverTest {
     private static final OrderSettings FAST = OrderSettings.DEFAULT
             .withWindow(8, 16)
+            .withDeferralBytesMax(0)
             .withBatchesUpTo(64, 1 << 20)
             .withTimersMicros(1_000_000, 100_000, 1_000_000);
     private static final long FAULT_MICROS = 20_000;
@@ -199,6 +200,7 @@ class FailoverTest {
                 4,
                 OrderSettings.DEFAULT
                         .withWindow(8, 256)
+                        .withDeferralBytesMax(0)
                         .withBatchesUpTo(64, 1 << 20)
                         .withTimersMicros(1_000_000, 100_000, 1_000_000),
                 60);

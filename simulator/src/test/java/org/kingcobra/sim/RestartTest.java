@@ -74,6 +74,7 @@ class RestartTest {
             int interval = window + random.below(4);
             OrderSettings settings = OrderSettings.DEFAULT
                     .withWindow(window, interval)
+                    .withDeferralBytesMax(0)
                     .withBatchesUpTo(8, 1 << 20)
                     .withPendingEnvelopesMax(256)
                     .withTimersMicros(250_000, 100_000, 1_000_000);

@@ -31,6 +31,7 @@ class SimGroupTest {
 
     private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(4, 8)
+            .withDeferralBytesMax(0)
             .withBatchesUpTo(16, 1 << 20)
             .withPendingEnvelopesMax(1_024)
             .withTimersMicros(200_000, 50_000, 500_000);

@@ -27,6 +27,7 @@ import org.kingcobra.sim.kernel.SimNetwork.Reachability;
 public final class Stage {
     public static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(4, 8)
+            .withDeferralBytesMax(0)
             .withBatchesUpTo(16, 1 << 20)
             .withPendingEnvelopesMax(1_024)
             .withTimersMicros(200_000, 50_000, 500_000);

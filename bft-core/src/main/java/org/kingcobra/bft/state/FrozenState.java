@@ -45,6 +45,10 @@ public final class FrozenState {
                 .add(new Part(ByteString.copyFromUtf8(collection), own, contents.ownRoot()));
     }
 
+    public int pageCount() {
+        return pages.size();
+    }
+
     /** Digests so many pages more, at most; tells whether all are. Those that have not changed since the last time cost next to nothing. */
     public boolean digest(int pagesMax) {
         int left = pagesMax;

@@ -158,6 +158,11 @@ public final class StateSpace {
         return Maps.transformValues(inState(), ReplicatedCollection::root);
     }
 
+    /** For the host: see {@link ReplicatedCollection#updatePages}. */
+    public void updatePages() {
+        collections.values().forEach(ReplicatedCollection::updatePages);
+    }
+
     /** Adds the contents of all collections as they are now. */
     public void addTo(FrozenState state) {
         state.beginSpace(name);

@@ -112,7 +112,9 @@ final class Completeness implements Check {
         Ears ears = ears(seat);
         long sequence = vote.slot().sequence();
         boolean isVote = vote.kind() == SignedKind.WRITE || vote.kind() == SignedKind.ACCEPT;
-        boolean isKept = sequence > ears.stable && sequence <= ears.stable + facts.openMax();
+        boolean isKept = sequence > ears.stable
+                && sequence
+                        <= Math.max(ears.stable + facts.openMin(), facts.seats().logEnd(seat));
         if (!isVote || !isKept || !isOfItsRegency(seat, vote)) {
             return;
         }

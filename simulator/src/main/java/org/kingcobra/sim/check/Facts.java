@@ -1,6 +1,8 @@
 package org.kingcobra.sim.check;
 
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -83,14 +85,23 @@ public record Facts(
         return (voters(slot).size() + faultyMax(slot)) / 2 + 1;
     }
 
-    /** Everything between the stable checkpoint and the end of the log (docs/PROTOCOL.md, rule 6). */
-    long openMax() {
+    /** L: how far the log reaches beyond the stable checkpoint at least (docs/PROTOCOL.md, rule 6). */
+    long openMin() {
         return 2L * settings.checkpointInterval() + settings.window();
+    }
+
+    /** Everything between the stable checkpoint and the end of the log: each K of L may stand for the longest interval. */
+    long openMax() {
+        long interval = settings.checkpointInterval();
+        long batches =
+                LongMath.divide(settings.deferralBytesMax(), OrderSettings.BATCH_OVERHEAD_BYTES, RoundingMode.UP);
+        long longest = Math.max(1, LongMath.divide(batches, interval, RoundingMode.UP)) * interval;
+        return openMin() / interval * longest + openMin() % interval;
     }
 
     /** One for each checkpoint on that way, and the one that it begins with; for others the newest two, and one that each is taking. */
     long statesMax() {
-        return openMax() / settings.checkpointInterval() + 1 + TransferSettings.snapshotsMax(replicas);
+        return openMin() / settings.checkpointInterval() + 1 + TransferSettings.snapshotsMax(replicas);
     }
 
     /** What can be seen of a group's seats at the moment. */
@@ -112,6 +123,11 @@ public record Facts(
 
         /** Whether it would judge it at once, too. */
         boolean judgesProposal(int seat, long sequence);
+
+        /** The last sequence of its log, which deferred checkpoints extend; 0 if that cannot be seen. */
+        default long logEnd(int seat) {
+            return 0;
+        }
 
         /** What its own clock shows. */
         long clockMicros(int seat);

@@ -100,6 +100,14 @@ public record Swarm(
                 random.below(2) == 0);
     }
 
+    /**
+     * Half of the runs defer checkpoints, by a few batches or as far as the size of the state allows. The others take one at
+     * every multiple of K, so that a short run has many.
+     */
+    public static long deferralBytesMax(RandomStream random) {
+        return random.pick(List.of(0L, 0L, 16L << 10, 64L << 10));
+    }
+
     /** Mostly that of production. Some runs have one that slow links exceed, and some leave all to the leader timeout. */
     public long pingTimeoutMicros(RandomStream random) {
         long usual = settings.pingTimeoutMicros();

@@ -30,6 +30,7 @@ final class Alone implements Place {
     static final int FAULTY = 0;
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(4, 8)
+            .withDeferralBytesMax(0)
             .withBatchesUpTo(16, 1 << 20)
             .withPendingEnvelopesMax(16)
             .withTimersMicros(200_000, 50_000, 500_000);

@@ -61,6 +61,7 @@ class ByzantineReplicaTest {
         int batch = 1 + random.below(16);
         return OrderSettings.DEFAULT
                 .withWindow(window, interval)
+                .withDeferralBytesMax(0)
                 .withBatchesUpTo(batch, 1 << 20)
                 .withPendingEnvelopesMax(1_024)
                 .withTimersMicros(200_000, 50_000, 500_000);

@@ -29,6 +29,7 @@ import org.kingcobra.sim.workload.StateMachineWorkload;
 class BrokenServiceTest {
     private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(2, 8)
+            .withDeferralBytesMax(0)
             .withBatchesUpTo(16, 1 << 20)
             .withPendingEnvelopesMax(256)
             .withTimersMicros(200_000, 50_000, 500_000);

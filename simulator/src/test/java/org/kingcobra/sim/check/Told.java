@@ -50,6 +50,7 @@ final class Told {
     static final Slot SLOT = new Slot(0, FAULTY, 1);
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(4, 8)
+            .withDeferralBytesMax(0)
             .withBatchesUpTo(16, 1 << 20)
             .withPendingEnvelopesMax(16)
             .withTimersMicros(200_000, 50_000, 500_000);

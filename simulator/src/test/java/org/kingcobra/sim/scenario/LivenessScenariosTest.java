@@ -66,6 +66,7 @@ class LivenessScenariosTest {
     void aFloodOfOperationsAtTheLeaderAloneBringsNobodyDown() {
         OrderSettings small = OrderSettings.DEFAULT
                 .withWindow(4, 8)
+                .withDeferralBytesMax(0)
                 .withBatchesUpTo(16, 1 << 20)
                 .withPendingEnvelopesMax(32)
                 .withTimersMicros(200_000, 50_000, 500_000);

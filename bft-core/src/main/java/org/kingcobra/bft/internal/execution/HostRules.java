@@ -62,6 +62,11 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
         return Math.max(INSTANCES_MIN, Math.min(Limits.REMEMBERED_INSTANCES_MAX, clientsMax / 4));
     }
 
+    /** The memory for batches whose checkpoint is deferred: a 64th of a replica's heap, by {@link #withinHeap}. */
+    public long deferralBytesMax() {
+        return rememberedBytesMax / 8;
+    }
+
     /** Results and events of one batch; after them, operations are AHEAD and their envelopes stay pending. */
     long batchAnswerBytesMax() {
         return Math.min(Limits.BATCH_ANSWER_BYTES_MAX, rememberedBytesMax / 2);

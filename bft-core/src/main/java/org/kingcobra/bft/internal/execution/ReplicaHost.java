@@ -166,6 +166,18 @@ public final class ReplicaHost {
         return Optional.of(parts.state.memberships.get().last()).filter(last -> last.firstSequence() > sequence + 1);
     }
 
+    /** The first sequence of the newest configuration or service version, which may not have begun yet. */
+    public long changedAt() {
+        return parts.state.versions.table().byTag().values().stream()
+                .mapToLong(ServiceVersions.InForce::since)
+                .reduce(newestMembership().configuredAt(), Math::max);
+    }
+
+    /** The usual size of a page of the state. */
+    public int pageBytes() {
+        return parts.rules.pageBytes();
+    }
+
     /** Whether the group's services are known. Before that, every command for a service is refused. */
     public boolean hasServices() {
         return isPreset || parts.state.versions.table().isRecorded();
@@ -351,6 +363,18 @@ public final class ReplicaHost {
     /** The whole state as it is now, page by page; equal states give equal images. */
     public StateImage snapshot() {
         return freeze().image();
+    }
+
+    /** Does the part of a later checkpoint's work that grows with the changes, so that the checkpoint causes no long pause. */
+    @SuppressWarnings("IllegalCatch") // the boundary to codecs that others write
+    public void updatePages() {
+        try {
+            parts.state.space.updatePages();
+            parts.services.spaces().forEach(StateSpace::updatePages);
+        } catch (Throwable thrown) {
+            stopUnlessCommon(thrown);
+            parts.failures.add(new ServiceFailure("a service", "the pages after batch " + sequence, thrown));
+        }
     }
 
     private FrozenState freeze() {

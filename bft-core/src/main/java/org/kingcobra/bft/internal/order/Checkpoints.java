@@ -31,6 +31,13 @@ final class Checkpoints {
         stabilise();
     }
 
+    /** On a multiple of K at which no checkpoint is due: extend the log by K. That is progress, as a stable checkpoint is. */
+    void onDeferred(long sequence) {
+        state.instances.defer(sequence);
+        timeout.recover(state.waitingSinceMicros(), state.nowMicros);
+        stabilise();
+    }
+
     /** Whether it knows the digest of its own state at a checkpoint that is not stable yet. */
     boolean hasReached(long sequence) {
         return ownStates.containsKey(sequence);
@@ -65,7 +72,7 @@ final class Checkpoints {
         long membership = state.membershipOf(sequence);
         boolean isCheckpoint = vote.kind() == SignedKind.CHECKPOINT
                 && vote.slot().regency() == 0
-                && sequence % state.settings.checkpointInterval() == 0;
+                && state.settings.mayCheckpointAt(sequence);
         if (state.require(isCheckpoint, Refusal.MALFORMED)
                 && (isReplayed(sequence) || state.requireOpen(sequence))
                 && state.require(vote.slot().membership() == membership, Refusal.OTHER_REGENCY)
@@ -111,8 +118,13 @@ final class Checkpoints {
         stabilise();
     }
 
-    /** Waits for the digest of its own state, which may differ. */
+    /**
+     * Waits for the digest of its own state, which may differ. A replica that has deferred a certified checkpoint had another
+     * state at an earlier one.
+     */
     private void stabilise() {
+        proven.filter(certificate -> state.instances.isDeferred(certificate.sequence()))
+                .ifPresent(this::diverged);
         proven.filter(certificate -> certificate.sequence() > state.instances.stableSequence()
                         && ownStates.containsKey(certificate.sequence()))
                 .ifPresent(this::stabilise);

@@ -37,6 +37,14 @@ public sealed interface Event {
         }
     }
 
+    /** No checkpoint was due at this multiple of K, which was executed last. */
+    record Deferred(long sequence) implements Event {
+        @Override
+        public void visit(Visitor visitor) {
+            visitor.deferred(this);
+        }
+    }
+
     /**
      * The state is now that of a checkpoint.
      *
@@ -105,6 +113,8 @@ public sealed interface Event {
         void executed(Executed event);
 
         void reached(Reached event);
+
+        void deferred(Deferred event);
 
         void restored(Restored event);
 

@@ -29,6 +29,10 @@ final class Fetching {
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
     private final TreeMap<Integer, Pushed> pushed = new TreeMap<>();
     private long executedAtLastStatus;
+    /** The executed sequence in the last STATUS that was sent, for whichever reason. */
+    private long announced;
+    /** The highest sequence of a DECIDED that was taken. */
+    private long fetched;
 
     /**
      * The decisions that a peer was sent, and since when.
@@ -71,12 +75,15 @@ final class Fetching {
 
     /**
      * On the end of the log, once the digest of its last checkpoint is known: send STATUS at once. Otherwise a replica would
-     * gain 2K decisions a status period, and never catch up with a group that decides more.
+     * gain 2K decisions a status period, and never catch up with a group that decides more. Deferred checkpoints move
+     * that end, so the same holds for a fetched decision at the end that the peers know of.
      */
     void onProgress() {
         long executed = state.instances.executed();
-        if (executed == state.instances.stableSequence() + state.settings.logLength()
-                && checkpoints.hasReached(executed - executed % state.settings.checkpointInterval())) {
+        boolean needsMore = executed == state.instances.logEnd()
+                ? checkpoints.hasReached(executed - executed % state.settings.checkpointInterval())
+                : executed <= fetched && executed == state.instances.logEndAfter(announced);
+        if (needsMore) {
             state.broadcast(status());
         }
     }
@@ -91,13 +98,16 @@ final class Fetching {
 
     private Message.Status status() {
         Regencies regencies = state.regencies;
+        announced = state.instances.executed();
+        long stable = state.instances.stableSequence();
         return new Message.Status(
                 state.membership.id(),
                 regencies.installed(),
                 regencies.isSynced(),
                 regencies.stopped(),
                 state.instances.executed(),
-                state.instances.stableSequence());
+                stable,
+                state.instances.logEnd() - stable - state.settings.logLength());
     }
 
     private void fetchFromSigners(Certificate certificate) {
@@ -148,6 +158,7 @@ final class Fetching {
         Instance instance = state.instances.at(certificate.sequence());
         if (instance.isDecided() || state.requireValid(certificate, SignedKind.ACCEPT)) {
             instance.decide(instance.decision().orElse(certificate));
+            fetched = Math.max(fetched, instance.sequence);
             if (instance.needs(message.batch().digest())) {
                 instance.hold(message.batch());
             }
@@ -191,7 +202,7 @@ final class Fetching {
             repeatCheckpoints(from, status);
         }
         if (isCatchingUp) {
-            repeatDecisions(from, status, status.stable());
+            repeatDecisions(from, status, logEnd(status));
         }
     }
 
@@ -218,17 +229,23 @@ final class Fetching {
         Optional<Certificate> reached =
                 state.retained.checkpointUpTo(status.executed()).filter(known -> known.sequence() > status.stable());
         reached.ifPresent(checkpoint -> state.send(from, new Message.StableCheckpoint(checkpoint)));
-        long stable = reached.map(Certificate::sequence).orElse(status.stable());
-        if (status.executed()
-                >= stable + state.settings.logLength()) { // No retained certificate makes room in its log.
+        // With that certificate, the peer has deferred every checkpoint after its stable one.
+        long lastMultiple = status.executed() - status.executed() % state.settings.checkpointInterval();
+        long logEnd = reached.isPresent() ? lastMultiple + state.settings.logLength() : logEnd(status);
+        if (status.executed() >= logEnd) { // No retained certificate makes room in its log.
             repeatCheckpoints(from, status);
         }
-        repeatDecisions(from, status, stable);
+        repeatDecisions(from, status, logEnd);
+    }
+
+    private long logEnd(Message.Status status) {
+        return status.stable() + state.settings.logLength() + status.deferred();
     }
 
     /** The peer still makes progress, but it will stop at the end of its log. */
     private boolean isCheckpointOverdue(Message.Status status) {
-        return 2 * (status.executed() - status.stable()) >= 3L * state.settings.checkpointInterval();
+        return 2 * (status.executed() - status.stable() - status.deferred())
+                >= 3L * state.settings.checkpointInterval();
     }
 
     private void repeatLeaderChange(int from, Message.Status status) {
@@ -287,7 +304,7 @@ final class Fetching {
      * Sends decisions up to the end of the peer's log. After the last of several parts it also repeats its open votes. The peer
      * has dropped them as beyond its log, and would fall behind again without them.
      */
-    private void repeatDecisions(int from, Message.Status status, long stable) {
+    private void repeatDecisions(int from, Message.Status status, long logEnd) {
         Pushed before = pushedTo(from);
         long upTo = Math.max(status.executed(), before.upTo());
         int count = 0;
@@ -296,7 +313,7 @@ final class Fetching {
         while (next.isPresent()
                 && count < DECISIONS_PER_ANSWER
                 && bytes < state.settings.batchBytesMax()
-                && next.get().certificate().sequence() <= stable + state.settings.logLength()) {
+                && next.get().certificate().sequence() <= logEnd) {
             count++;
             bytes += weight(next.get().batch());
             upTo = next.get().certificate().sequence();

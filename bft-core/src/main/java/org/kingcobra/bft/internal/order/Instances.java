@@ -5,11 +5,15 @@ import static org.kingcobra.bft.model.Invariants.check;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** The sequences between the stable checkpoint and the end of the log, and how far this replica is. */
 final class Instances {
     /** Ascending, mostly without gaps. */
     private final ArrayList<Instance> instances = new ArrayList<>();
+
+    /** The executed multiples of K after the stable checkpoint at which no checkpoint was due. */
+    private final TreeSet<Long> deferred = new TreeSet<>();
 
     private final OrderSettings settings;
     private Optional<Certificate> stable;
@@ -56,7 +60,29 @@ final class Instances {
 
     /** Whether it is worth knowing anything of the sequence. */
     boolean isOpen(long sequence) {
-        return sequence > stableSequence() && sequence <= stableSequence() + settings.logLength();
+        return sequence > stableSequence() && sequence <= logEnd();
+    }
+
+    /** The last sequence of the log. Each deferred checkpoint moves it by K. */
+    long logEnd() {
+        return logEnd(deferred.size());
+    }
+
+    /** Where the log would end if this replica had executed only so far. */
+    long logEndAfter(long sequence) {
+        return logEnd(deferred.size() - deferred.tailSet(sequence, false).size());
+    }
+
+    private long logEnd(long deferrals) {
+        return stableSequence + settings.logLength() + deferrals * settings.checkpointInterval();
+    }
+
+    void defer(long sequence) {
+        deferred.add(sequence);
+    }
+
+    boolean isDeferred(long sequence) {
+        return deferred.contains(sequence);
     }
 
     /** Whether this replica may vote for it: every voter has executed what lies a window before (rules 2 and 6). */
@@ -121,6 +147,7 @@ final class Instances {
         check(checkpoint.sequence() > stableSequence(), "checkpoint %s below the stable one", checkpoint.sequence());
         stable = Optional.of(checkpoint);
         stableSequence = checkpoint.sequence();
+        deferred.headSet(stableSequence, true).clear();
         instances.subList(0, place(checkpoint.sequence() + 1)).clear();
     }
 
@@ -128,5 +155,6 @@ final class Instances {
     void restore(Certificate checkpoint) {
         executed = checkpoint.sequence();
         delivered = checkpoint.sequence();
+        deferred.clear();
     }
 }

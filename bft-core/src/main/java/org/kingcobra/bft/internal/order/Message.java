@@ -105,9 +105,16 @@ public sealed interface Message {
      * @param regency installed
      * @param synced whether the regency has started for it
      * @param stopped the highest regency that it asked for
+     * @param deferred the sequences by which deferred checkpoints have extended its log
      */
-    record Status(long membership, long regency, boolean synced, long stopped, long executed, long stable)
+    record Status(
+            long membership, long regency, boolean synced, long stopped, long executed, long stable, long deferred)
             implements Message {
+        /** Of a replica that has deferred no checkpoint since its stable one. */
+        public Status(long membership, long regency, boolean synced, long stopped, long executed, long stable) {
+            this(membership, regency, synced, stopped, executed, stable, 0);
+        }
+
         @Override
         public void visit(Visitor visitor) {
             visitor.status(this);

@@ -113,7 +113,8 @@ public final class MessageCodec {
                 status.getSynced(),
                 status.getStopped(),
                 status.getExecuted(),
-                status.getStable());
+                status.getStable(),
+                status.getDeferred());
     }
 
     public static ByteString encode(StopDataBody body) {
@@ -300,7 +301,8 @@ public final class MessageCodec {
                     .setSynced(message.synced())
                     .setStopped(message.stopped())
                     .setExecuted(message.executed())
-                    .setStable(message.stable()));
+                    .setStable(message.stable())
+                    .setDeferred(message.deferred()));
         }
 
         @Override

@@ -6,7 +6,7 @@ import static com.google.common.base.Preconditions.checkArgument;
  * What all replicas of a group agree on beforehand, and how long each waits.
  *
  * @param window W: instances in flight (rule 6)
- * @param checkpointInterval K: decisions from one checkpoint to the next (rule 13)
+ * @param checkpointInterval K: checkpoints lie at multiples of this sequence (rule 13)
  * @param batchEnvelopesMax the most envelopes in a batch
  * @param batchBytesMax the most bytes of envelopes in a batch, unless it holds a single one
  * @param pendingEnvelopesMax envelopes that may wait at one replica
@@ -15,6 +15,7 @@ import static com.google.common.base.Preconditions.checkArgument;
  * @param idleStatusMicros how often one without does
  * @param shortcuts what saves signature checks and bytes while all goes well
  * @param pingTimeoutMicros how long a leader may leave a PING unanswered (docs/failover.md)
+ * @param deferralBytesMax D: no checkpoint is deferred once the log has grown by so many bytes since the last one
  */
 public record OrderSettings(
         int window,
@@ -26,7 +27,11 @@ public record OrderSettings(
         long statusMicros,
         long idleStatusMicros,
         Shortcuts shortcuts,
-        long pingTimeoutMicros) {
+        long pingTimeoutMicros,
+        long deferralBytesMax) {
+    /** What the log holds for a batch besides its envelopes: votes, certificates and chain heads, rounded up. */
+    public static final int BATCH_OVERHEAD_BYTES = 2 << 10;
+
     private static final int PING_TIMEOUTS_PER_LEADER_TIMEOUT = 12;
 
     /** Groups, simulations and tests all derive their settings from these. */
@@ -40,7 +45,8 @@ public record OrderSettings(
             100_000,
             1_000_000,
             Shortcuts.USUAL,
-            usualPingTimeoutMicros(500_000));
+            usualPingTimeoutMicros(500_000),
+            16 << 20);
 
     /**
      * Savings in the normal case (docs/PROTOCOL.md, section 2). Replicas of one group may differ in them.
@@ -76,6 +82,7 @@ public record OrderSettings(
         checkArgument(
                 leaderTimeoutMicros >= 1, "expected a leader timeout of at least 1 us, got %s", leaderTimeoutMicros);
         checkArgument(pingTimeoutMicros >= 1, "expected a ping timeout of at least 1 us, got %s", pingTimeoutMicros);
+        checkArgument(deferralBytesMax >= 0, "expected a deferral of at least 0 bytes, got %s", deferralBytesMax);
         checkArgument(statusMicros >= 1, "expected a status period of at least 1 us, got %s", statusMicros);
         checkArgument(
                 idleStatusMicros >= statusMicros,
@@ -101,7 +108,8 @@ public record OrderSettings(
                 statusMicros,
                 idleStatusMicros,
                 shortcuts,
-                pingTimeoutMicros);
+                pingTimeoutMicros,
+                deferralBytesMax);
     }
 
     public OrderSettings withBatchesUpTo(int envelopes, int bytes) {
@@ -115,7 +123,8 @@ public record OrderSettings(
                 statusMicros,
                 idleStatusMicros,
                 shortcuts,
-                pingTimeoutMicros);
+                pingTimeoutMicros,
+                deferralBytesMax);
     }
 
     public OrderSettings withPendingEnvelopesMax(int envelopes) {
@@ -129,7 +138,8 @@ public record OrderSettings(
                 statusMicros,
                 idleStatusMicros,
                 shortcuts,
-                pingTimeoutMicros);
+                pingTimeoutMicros,
+                deferralBytesMax);
     }
 
     /** With another leader timeout and other status periods. The ping timeout follows the leader timeout. */
@@ -144,7 +154,8 @@ public record OrderSettings(
                 status,
                 idleStatus,
                 shortcuts,
-                usualPingTimeoutMicros(leaderTimeout));
+                usualPingTimeoutMicros(leaderTimeout),
+                deferralBytesMax);
     }
 
     public OrderSettings withPingTimeoutMicros(long micros) {
@@ -158,7 +169,8 @@ public record OrderSettings(
                 statusMicros,
                 idleStatusMicros,
                 shortcuts,
-                micros);
+                micros,
+                deferralBytesMax);
     }
 
     public OrderSettings with(Shortcuts other) {
@@ -172,7 +184,8 @@ public record OrderSettings(
                 statusMicros,
                 idleStatusMicros,
                 other,
-                pingTimeoutMicros);
+                pingTimeoutMicros,
+                deferralBytesMax);
     }
 
     public OrderSettings withWindow(int instances) {
@@ -186,10 +199,31 @@ public record OrderSettings(
                 statusMicros,
                 idleStatusMicros,
                 shortcuts,
-                pingTimeoutMicros);
+                pingTimeoutMicros,
+                deferralBytesMax);
     }
 
-    /** L: how far votes may go beyond the stable checkpoint, at least K + W (rule 6). */
+    public OrderSettings withDeferralBytesMax(long bytes) {
+        return new OrderSettings(
+                window,
+                checkpointInterval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                pendingEnvelopesMax,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                shortcuts,
+                pingTimeoutMicros,
+                bytes);
+    }
+
+    /** Whether the sequence is a multiple of K. A checkpoint there is either taken or deferred. */
+    public boolean mayCheckpointAt(long sequence) {
+        return sequence % checkpointInterval == 0;
+    }
+
+    /** L: how far votes may go beyond the stable checkpoint while none is deferred, at least K + W (rule 6). */
     long logLength() {
         return 2L * checkpointInterval + window;
     }

@@ -256,6 +256,11 @@ public final class OrderingReplica {
         return state.instances.stableSequence();
     }
 
+    /** The last sequence of which it keeps votes and decisions. */
+    public long logEnd() {
+        return state.instances.logEnd();
+    }
+
     /** Whether its state has turned out to be wrong and was not replaced yet. */
     public boolean isDiverged() {
         return state.isDiverged();
@@ -301,6 +306,13 @@ public final class OrderingReplica {
         public void reached(Event.Reached event) {
             checkpoints.onReached(event.sequence(), event.state());
             fetching.onProgress();
+        }
+
+        @Override
+        public void deferred(Event.Deferred event) {
+            checkpoints.onDeferred(event.sequence());
+            fetching.onProgress();
+            voting.advanceAll();
         }
 
         @Override

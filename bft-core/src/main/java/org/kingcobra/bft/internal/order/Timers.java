@@ -111,7 +111,7 @@ final class Timers {
         }
 
         /**
-         * On a stable checkpoint, if no request has waited since before the regency or the last halving: halve the timeout.
+         * On a stable or deferred checkpoint, if no request has waited since before the regency or the last halving: halve the timeout.
          * Without that condition a faulty leader could keep it too short for its successors.
          */
         void recover(OptionalLong waitingSinceMicros, long nowMicros) {

@@ -24,10 +24,10 @@ final class Voting {
         this.leaderChange = leaderChange;
     }
 
-    /** Applies the rules below to every sequence that is not executed. */
+    /** Applies the rules below to every sequence that is not delivered. */
     void advanceAll() {
         nextWakeMicros = Long.MAX_VALUE;
-        for (Instance instance : unexecuted()) {
+        for (Instance instance : undelivered()) {
             vote(instance);
         }
         deliver();
@@ -215,7 +215,7 @@ final class Voting {
     /** On an empty inbox, if a recent wait for the last votes was in vain: verify the votes that are here. */
     void onSettled() {
         while (nextWakeMicros != Long.MAX_VALUE && state.instances.executed() < waitsFromSequence) {
-            for (Instance instance : unexecuted()) {
+            for (Instance instance : undelivered()) {
                 if (!instance.isDecided()) {
                     verifyDecisive(instance.writes);
                     verifyDecisive(instance.accepts);
@@ -225,8 +225,8 @@ final class Voting {
         }
     }
 
-    private List<Instance> unexecuted() {
-        return state.instances.after(state.instances.executed());
+    private List<Instance> undelivered() {
+        return state.instances.after(state.instances.delivered());
     }
 
     /** When the first wait for last votes ends. */

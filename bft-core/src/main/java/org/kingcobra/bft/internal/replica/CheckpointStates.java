@@ -49,9 +49,11 @@ final class CheckpointStates {
         return copies.values().stream().mapToLong(bytes -> bytes).sum();
     }
 
-    /** The host is at a checkpoint. Its state goes on, and this one is digested meanwhile. */
-    void freeze(ReplicaHost host) {
-        frozen.put(host.sequence(), host.checkpoint());
+    /** The host is at a checkpoint. Its state goes on, and this one is digested meanwhile. Returns the number of its pages. */
+    int freeze(ReplicaHost host) {
+        FrozenState state = host.checkpoint();
+        frozen.put(host.sequence(), state);
+        return state.pageCount();
     }
 
     /** Whether a state is still to be digested. */

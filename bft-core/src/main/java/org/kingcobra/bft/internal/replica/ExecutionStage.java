@@ -39,6 +39,7 @@ final class ExecutionStage {
     private final Announcing announcing;
     private final AnswerLog answers;
     private final CheckpointStates checkpoints;
+    private final CheckpointSchedule schedule;
     private final TransferEffects transferEffects = new TransferEffects();
 
     /** Decisions that wait for archive files. */
@@ -70,7 +71,9 @@ final class ExecutionStage {
         announcing.read(host);
         answers = new AnswerLog(start.incarnation().records(), host.sequence(), barrier);
         checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
+        schedule = new CheckpointSchedule(parts.order(), host.pageBytes());
         start.snapshot().ifPresent(transfer::keep);
+        start.snapshot().ifPresent(this::scheduleAfter);
     }
 
     /** The ordering protocol that validates batches against this state. */
@@ -179,9 +182,9 @@ final class ExecutionStage {
         DecidedBatch batch = new DecidedBatch(
                 sequence, effect.batch().envelopes(), effect.batch().digests());
         long before = Rosters.newestId(host);
-        boolean isCheckpoint = sequence % parts.order().checkpointInterval() == 0;
+        schedule.logged(effect.batch().bytes());
         Digest previousHead = host.chainHead();
-        Execution execution = around.execute(batch, () -> apply(batch, isCheckpoint));
+        Execution execution = around.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution);
         around.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);
@@ -190,18 +193,26 @@ final class ExecutionStage {
         boolean hasOrdered = Rosters.newestId(host) > before;
         Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
         events.add(new Event.Executed(sequence, ordered, execution.waitingOn()));
-        if (isCheckpoint) {
+        if (schedule.lastSequence() == sequence) {
             digestSomePages();
+        } else if (parts.order().mayCheckpointAt(sequence)) {
+            events.add(new Event.Deferred(sequence));
         }
     }
 
     /** Services are asked for their state where they also execute. */
-    private Execution apply(DecidedBatch batch, boolean isCheckpoint) {
+    private Execution apply(DecidedBatch batch) {
         Execution execution = host.apply(batch);
-        if (isCheckpoint) {
-            checkpoints.freeze(host);
+        if (schedule.isDue(batch.sequence(), host::changedAt)) {
+            schedule.taken(batch.sequence(), checkpoints.freeze(host));
+        } else if (parts.order().mayCheckpointAt(batch.sequence())) {
+            host.updatePages();
         }
         return execution;
+    }
+
+    private void scheduleAfter(Snapshot state) {
+        schedule.restored(state.sequence(), state.state().pages().size());
     }
 
     private void digestSomePages() {
@@ -217,8 +228,8 @@ final class ExecutionStage {
         order.setStateBytes(
                 (long) snapshot.state().pages().size() * parts.transfer().chunkBytes());
         if (!snapshot.state().pages().isEmpty()) {
-            log.ifPresent(
-                    kept -> kept.beginCheckpoint(CheckpointStates.snapshot(snapshot), parts.sliceBytes(snapshot)));
+            log.ifPresent(kept -> kept.beginCheckpoint(
+                    CheckpointStates.snapshot(snapshot), parts.sliceBytes(snapshot, schedule.lastBatches())));
         }
     }
 
@@ -258,6 +269,7 @@ final class ExecutionStage {
             announcing.read(host);
             answers.restored();
             checkpoints.restored(state);
+            scheduleAfter(state);
             barrier.takeOver(CheckpointStates.snapshot(state));
             around.restored(host);
             nextTransferMicros = clock.nowMicros() + 2 * parts.order().statusMicros();

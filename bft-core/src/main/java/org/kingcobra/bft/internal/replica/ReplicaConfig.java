@@ -23,9 +23,9 @@ public record ReplicaConfig(
         Function<Supplier<ReplicaHost>, Validation> validation) {
     private static final int SLICE_CHUNKS_MIN = 16;
 
-    /** How much of a snapshot is written at a time. With one slice a batch, it is complete before the next checkpoint. */
-    long sliceBytes(Snapshot snapshot) {
-        long chunks = snapshot.state().pages().size() / order.checkpointInterval() + 1L;
+    /** How much of a snapshot is written at a time. With one slice a batch, it is complete after so many batches. */
+    long sliceBytes(Snapshot snapshot, long batches) {
+        long chunks = snapshot.state().pages().size() / batches + 1L;
         return Math.max(SLICE_CHUNKS_MIN, chunks) * transfer.chunkBytes();
     }
 }

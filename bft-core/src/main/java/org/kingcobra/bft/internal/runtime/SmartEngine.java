@@ -53,6 +53,7 @@ final class SmartEngine implements OrderingEngine {
     static OrderSettings settings(EngineSettings settings, HostRules rules) {
         OrderSettings usual = OrderSettings.DEFAULT;
         return usual.withWindow(rules.window(), rules.checkpointInterval())
+                .withDeferralBytesMax(Math.min(usual.deferralBytesMax(), rules.deferralBytesMax()))
                 .withBatchesUpTo(settings.batchEnvelopesMax(), settings.envelopeBytesMax())
                 .withTimersMicros(
                         TimeUnit.MILLISECONDS.toMicros(settings.leaderTimeoutMillis()),

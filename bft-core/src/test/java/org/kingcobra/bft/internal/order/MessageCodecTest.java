@@ -39,7 +39,7 @@ class MessageCodecTest {
                 new Message.StopData(data),
                 Scene.sync(new Slot(0, 3, 0), List.of(data, Scene.stopData(1, 3, BODY))),
                 new Message.Checkpoint(Scene.vote(1, SignedKind.CHECKPOINT, new Slot(0, 0, 4), ONE.digest())),
-                new Message.Status(1, 2, true, 3, 4, 5),
+                new Message.Status(1, 2, true, 3, 4, 5, 6),
                 new Message.Ping(7),
                 new Message.Pong(),
                 new Message.Suspect(1, 2),

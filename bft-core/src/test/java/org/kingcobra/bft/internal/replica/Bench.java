@@ -44,6 +44,7 @@ import org.kingcobra.bft.state.ReplicatedCell;
 final class Bench {
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(2, 4)
+            .withDeferralBytesMax(0)
             .withBatchesUpTo(4, 1 << 16)
             .withPendingEnvelopesMax(64)
             .withTimersMicros(500_000, 50_000, 200_000);
@@ -220,6 +221,7 @@ final class Bench {
         Optional<ReplicaNode> node = Optional.empty();
         final List<Long> restored = new ArrayList<>();
         final List<Long> diverged = new ArrayList<>();
+        final List<Long> stable = new ArrayList<>();
         final TreeSet<Integer> suspects = new TreeSet<>();
         final List<Message> said = new ArrayList<>();
         final List<Long> executed = new ArrayList<>();
@@ -338,7 +340,9 @@ final class Bench {
         public void reached(long sequence, Digest state) {}
 
         @Override
-        public void stable(long sequence) {}
+        public void stable(long sequence) {
+            stable.add(sequence);
+        }
 
         @Override
         public void restored(ReplicaHost state) {

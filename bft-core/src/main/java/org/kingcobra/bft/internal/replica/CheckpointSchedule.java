@@ -1,0 +1,70 @@
+package org.kingcobra.bft.internal.replica;
+
+import java.util.function.LongSupplier;
+import org.kingcobra.bft.internal.order.OrderSettings;
+
+/**
+ * Decides after which batches a replica takes a checkpoint (rule 13). A checkpoint costs up to the size of the state, so it
+ * is deferred until the log has grown in proportion. Source: Ongaro, 2014, section 5.1.2.
+ *
+ * <p>The decision depends on the last checkpoint's number of pages and on the batches since. Both are agreed. So all
+ * replicas decide alike, whether they have executed that checkpoint, read it from disk or fetched it.
+ */
+final class CheckpointSchedule {
+    /** A checkpoint is due when the log has grown by one part in so many of the state. */
+    private static final int STATE_PARTS = 2;
+
+    private final OrderSettings settings;
+    private final int pageBytes;
+
+    private long lastSequence;
+    private long lastBatches;
+    private long dueBytes;
+    private long loggedBytes;
+
+    /** Begins at the genesis, which has no pages. So the first checkpoint is never deferred. */
+    CheckpointSchedule(OrderSettings settings, int pageBytes) {
+        this.settings = settings;
+        this.pageBytes = pageBytes;
+        this.lastBatches = settings.checkpointInterval();
+    }
+
+    /** Counts an executed batch, by the bytes of its envelopes. */
+    void logged(long batchBytes) {
+        loggedBytes += batchBytes + OrderSettings.BATCH_OVERHEAD_BYTES;
+    }
+
+    /**
+     * Whether a checkpoint follows the batch that was logged last.
+     *
+     * @param changedAt the first sequence of the newest configuration or service version. Retired keys and old code are
+     *     needed until both kept snapshots cover that sequence, so the next two checkpoints are never deferred
+     */
+    boolean isDue(long sequence, LongSupplier changedAt) {
+        return settings.mayCheckpointAt(sequence)
+                && (loggedBytes >= dueBytes || sequence - changedAt.getAsLong() < 2L * settings.checkpointInterval());
+    }
+
+    /** The replica has taken a checkpoint of so many pages. */
+    void taken(long sequence, int pages) {
+        lastBatches = sequence - lastSequence;
+        restored(sequence, pages);
+    }
+
+    /** The replica goes on from a checkpoint of so many pages. */
+    void restored(long sequence, int pages) {
+        lastSequence = sequence;
+        loggedBytes = 0;
+        dueBytes = Math.min(settings.deferralBytesMax(), (long) pages * pageBytes / STATE_PARTS);
+    }
+
+    /** The sequence of the last checkpoint; 0 for the genesis. */
+    long lastSequence() {
+        return lastSequence;
+    }
+
+    /** The batches between the last two checkpoints that this replica has taken; K before that. */
+    long lastBatches() {
+        return lastBatches;
+    }
+}

@@ -1,0 +1,65 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.kingcobra.bft.internal.order.Scene.ONE;
+import static org.kingcobra.bft.internal.order.Scene.count;
+import static org.kingcobra.bft.internal.order.Scene.propose;
+import static org.kingcobra.bft.internal.order.Scene.said;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Digest;
+
+/** How deferred checkpoints move the end of one replica's log, with W = 2 and K = 4. */
+class DeferredLogTest {
+    private static final Digest STATE = Digest.hasher().add(1).digest();
+
+    private final Scene scene = Scene.of(1);
+
+    /** Executes up to a multiple of K, and defers the checkpoint there. */
+    private List<Effect> defer(long sequence) {
+        scene.goesTo(sequence - 1, STATE);
+        scene.decides(sequence, ONE);
+        scene.executes(sequence);
+        return scene.happens(new Event.Deferred(sequence));
+    }
+
+    private List<Effect> certify(long sequence) {
+        return scene.hear(0, new Message.StableCheckpoint(Scene.checkpoint(sequence, STATE)));
+    }
+
+    @Test
+    void theLogEndsAWindowAfterTheSecondCheckpointThatIsNotStable() {
+        defer(4);
+        defer(12);
+        scene.goesTo(18, STATE);
+        assertEquals(List.of(), said(scene.hear(0, propose(0, 19, ONE))));
+        assertEquals(Optional.of(Refusal.OUTSIDE_THE_LOG), scene.replica.refusal());
+
+        certify(8);
+        assertEquals(22, scene.replica.logEnd());
+        assertEquals(List.of("WRITE 0.19"), said(scene.hear(0, propose(0, 19, ONE))));
+    }
+
+    @Test
+    void aReplicaThatHasDeferredACertifiedCheckpointHasDiverged() {
+        defer(4);
+        assertEquals(1, count(certify(4), Effect.Diverged.class));
+
+        scene.happens(new Event.Restored(Scene.checkpoint(4, STATE), Roster.genesis(4), Optional.empty()));
+        assertFalse(scene.replica.isDiverged());
+        assertEquals(14, scene.replica.logEnd());
+    }
+
+    @Test
+    void aReplicaThatDefersACertifiedCheckpointHasDiverged() {
+        for (int signer : List.of(0, 2, 3)) {
+            scene.hear(
+                    signer,
+                    new Message.Checkpoint(Scene.vote(signer, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
+        }
+        assertEquals(1, count(defer(4), Effect.Diverged.class));
+    }
+}
