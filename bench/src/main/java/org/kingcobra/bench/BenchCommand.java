@@ -57,7 +57,7 @@ final class BenchCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "only these rows, or parts: transfers, durable, batch1000, batch100, pipelined, "
-                            + "closed, idle, circulation, fuse, capacity, checkpoint, ledger, endless, tls, async, join, inventory, backup, strangers")
+                            + "closed, idle, circulation, fuse, capacity, checkpoint, large-state, ledger, endless, tls, async, join, inventory, backup, strangers")
     private List<String> only = List.of();
 
     @Option(

@@ -25,8 +25,8 @@ final class CapacitySection {
     static final int COIN_BYTES_MAX = 24;
     private static final int HOP_BYTES_MAX = 32;
     private static final int DELAY_MILLIS_MAX = 50;
-    /** Each is one decision, so these span at least three checkpoints. */
-    static final int PROBES = 800;
+    /** Each is one batch. No checkpoint is deferred for more batches, so these span one at least. */
+    private static final int PROBES = 8_192;
     /** Enough to change every page of ten million coins between two checkpoints. */
     private static final int PROBE_TRANSFERS = 250;
 

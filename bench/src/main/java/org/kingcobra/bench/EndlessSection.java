@@ -3,6 +3,7 @@ package org.kingcobra.bench;
 import static org.kingcobra.bench.CapacitySection.MEBIBYTE;
 
 import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,12 @@ final class EndlessSection {
     /** A heap that grows by less than 1 % of the 32 bytes that a hop once took counts as flat. */
     private static final double GROWTH_BYTES_MAX = 0.3;
 
+    private static final int PADDING_BYTES = 64 << 10;
+    /** These log 16 MiB, beyond which no checkpoint is deferred. */
+    private static final int PADDINGS_A_CHECKPOINT = 256;
+
+    private static final int PADDINGS_A_SAMPLE = 16;
+
     private final Stage stage;
     private final Scale scale;
     private final List<Window> windows = new ArrayList<>();
@@ -67,6 +74,22 @@ final class EndlessSection {
         return List.of(new BenchRow("ours-endless", title, TransferSection.UNIT, windows, List.of()));
     }
 
+    /**
+     * Logs refused commands until the checkpoints of the load are dropped. The result is the least of several samples, because
+     * the newest of these commands are in memory until the next checkpoint.
+     */
+    private static long heapAtRest(Client client) {
+        ByteString padding = ByteString.copyFrom(new byte[PADDING_BYTES]);
+        long least = Long.MAX_VALUE;
+        for (int i = 1; i <= 3 * PADDINGS_A_CHECKPOINT; i++) {
+            var unused = client.execute(Ledger.TAG, padding);
+            if (i > 2 * PADDINGS_A_CHECKPOINT && i % PADDINGS_A_SAMPLE == 0) {
+                least = Math.min(least, CapacitySection.liveHeapBytes());
+            }
+        }
+        return least;
+    }
+
     private void transfer(GroupOptions options) {
         try (ReplicaGroup group = Replicas.embedded(1, options, Holders.ledger());
                 Client client = group.client(Identities.generate())) {
@@ -82,10 +105,7 @@ final class EndlessSection {
                 windows.add(stretch.measure(0));
                 firstTransfers = sample == 0 ? transfers : firstTransfers;
                 long loaded = CapacitySection.liveHeapBytes() - empty - purses.heapBytes();
-                for (int i = 0; i < CapacitySection.PROBES; i++) { // until old checkpoints and batches are dropped
-                    client.execute(Ledger.TAG, LedgerCommands.supply());
-                }
-                atRest[sample] = CapacitySection.liveHeapBytes() - empty - purses.heapBytes();
+                atRest[sample] = heapAtRest(client) - empty - purses.heapBytes();
                 String when = String.format(Locale.ROOT, "heap after %,d transfers", transfers);
                 stage.note(Figure.of(when + ", under load", loaded / MEBIBYTE, "MiB"));
                 stage.note(Figure.of(when + ", at rest", atRest[sample] / MEBIBYTE, "MiB"));

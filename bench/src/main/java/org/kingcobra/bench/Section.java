@@ -21,6 +21,7 @@ enum Section {
     /** This part and the following run only when they are named. */
     CAPACITY("ours-capacity"),
     CHECKPOINT("ours-checkpoint-(memory|durable)"),
+    LARGE_STATE("ours-large-(map|machine)"),
     LEDGER("jmh-transfer|ours-snapshot"),
     ENDLESS("ours-endless"),
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
@@ -54,6 +55,7 @@ enum Section {
             case IDLE -> EchoSection.idle(stage);
             case CIRCULATION -> new CirculationSection().run(stage);
             case CHECKPOINT -> new CapacitySection(stage).checkpoints();
+            case LARGE_STATE -> new LargeStateSection(stage).run();
             case LEDGER -> LedgerSection.run(stage);
             case ENDLESS -> new EndlessSection(stage).run();
             case TLS -> ProcessSection.tls(stage, Durability.DURABLE);
@@ -69,6 +71,6 @@ enum Section {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }
