@@ -197,6 +197,7 @@ final class ExecutionStage {
             digestSomePages();
         } else if (parts.order().mayCheckpointAt(sequence)) {
             events.add(new Event.Deferred(sequence));
+            transfer.scrub();
         }
     }
 

@@ -126,7 +126,7 @@ final class ArchiveRepair {
         reportLost();
     }
 
-    /** On a stable checkpoint, at most once a timeout: verify the next file, so that damage is found before a command needs it. */
+    /** On a stable or deferred checkpoint, at most once a timeout: verify the next file, so that damage is found before a command needs it. */
     void scrub(long nowMicros) {
         if (nowMicros < scrubMicros) {
             return;

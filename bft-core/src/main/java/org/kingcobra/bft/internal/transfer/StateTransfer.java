@@ -95,6 +95,11 @@ public final class StateTransfer {
     /** This replica can give the state of a stable checkpoint from now on. */
     public void keep(Snapshot snapshot) {
         donor.keep(snapshot, nowMicros);
+        scrub();
+    }
+
+    /** On a stable or deferred checkpoint: see {@link ArchiveRepair#scrub}. */
+    public void scrub() {
         repair.ifPresent(files -> files.scrub(nowMicros));
     }
 
