@@ -280,11 +280,6 @@ class JointTradeSimulationTest {
         }
 
         @Override
-        public boolean isTotal() {
-            return true;
-        }
-
-        @Override
         public void answered(int service, Ordered command, Reply reply) {
             sequence = command.sequence();
             if (service != Ledger.TAG || reply.is(HostStatus.MALFORMED_COMMAND)) {

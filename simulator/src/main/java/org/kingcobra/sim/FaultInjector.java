@@ -369,7 +369,8 @@ final class FaultInjector {
 
         @Override
         public Boolean client(Fault.ClientFault fault) {
-            if (fault.client() < group.clients().size()) {
+            if (fault.client() < group.clients().size()
+                    && !group.clients().get(fault.client()).setsUp()) {
                 SimClient client = group.clients().get(fault.client());
                 client.turnDishonest();
                 during(

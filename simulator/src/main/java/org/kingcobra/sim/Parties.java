@@ -59,7 +59,11 @@ final class Parties {
             replicas.add(keys.identity("replica " + seat));
         }
         for (int number = 0; number < shape.workload().size().clients(); number++) {
-            clients.add(client("client " + (shape.replicas() + number), shape.workload(), random));
+            String name = "client " + (shape.replicas() + number);
+            clients.add(shape.workload()
+                    .identity(number)
+                    .map(keys::known)
+                    .orElseGet(() -> client(name, shape.workload(), random)));
         }
         int spares = shape.deployment().spareSeats();
         authority = spares == 0 && !shape.workload().isUpgraded()

@@ -1,10 +1,12 @@
 package org.kingcobra.sim;
 
+import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -15,6 +17,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Ending;
 import org.kingcobra.sim.check.Check.Executed;
@@ -28,6 +31,7 @@ import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.check.Checks;
 import org.kingcobra.sim.check.Facts;
 import org.kingcobra.sim.check.Facts.SeatView;
+import org.kingcobra.sim.check.ServiceExceptions;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.kernel.SimDisk;
 
@@ -49,9 +53,16 @@ final class RunChecks implements Observer {
                 group.parties()::isSaidBy,
                 group.parties()::proves,
                 group.parties()::membership);
-        TreeSet<Integer> tags = new TreeSet<>();
+        TreeSet<Integer> tags = new TreeSet<>(List.of(NamedRequest.TAG));
         group.session().mounts().forEach(mount -> tags.add(mount.tag()));
-        this.checks = new Checks(facts, tags, group.session().model(), group.session()::invariants);
+        this.checks = new Checks(
+                facts,
+                tags,
+                group.session().model(),
+                (findings, order) -> ImmutableList.<Check>builder()
+                        .addAll(group.session().invariants(findings, order))
+                        .add(new ServiceExceptions(group.workload()::expects, findings))
+                        .build());
     }
 
     /** What was found so far. */

@@ -107,6 +107,7 @@ final class SimClient {
     private boolean thinking;
     private boolean honest = true;
     private boolean isDeaf;
+    private boolean isHeldBack;
 
     SimClient(GroupWorld world, Role role, ClientPace pace) {
         this.world = world;
@@ -197,10 +198,19 @@ final class SimClient {
 
     /** Begins, or goes on, to ask. One question may wait while as many envelopes as it may send are in flight. */
     void start() {
-        if (!thinking && !role.actor().isDone() && questions.size() <= pace.envelopesInFlight()) {
+        if (!thinking && !isHeldBack && !role.actor().isDone() && questions.size() <= pace.envelopesInFlight()) {
             thinking = true;
-            world.after(role.random().exponential(pace.thinkMeanMicros()), this::ask);
+            world.after(setsUp() ? 0 : role.random().exponential(pace.thinkMeanMicros()), this::ask);
         }
+    }
+
+    boolean setsUp() {
+        return role.actor().setsUp();
+    }
+
+    /** A client that is held back does not start. */
+    void setHeldBack(boolean isSo) {
+        isHeldBack = isSo;
     }
 
     /** To be called before it starts: it will not always keep to the rules, so nothing of it is to be waited for. */

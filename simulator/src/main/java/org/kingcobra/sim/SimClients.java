@@ -14,6 +14,8 @@ import org.kingcobra.sim.workload.Actor;
 
 /** The clients of a simulated group. Their nodes follow those of the replicas. */
 final class SimClients {
+    private static final long SET_UP_POLL_MICROS = 20_000;
+
     private final List<SimClient> clients = new ArrayList<>();
     private final HashMap<ClientId, Integer> nodes = new HashMap<>(); // never iterated
     private final TreeSet<Integer> notDone = new TreeSet<>();
@@ -31,6 +33,18 @@ final class SimClients {
         group.network().attach(client::receive);
         if (!client.isDone()) {
             notDone.add(node);
+        }
+    }
+
+    /** Starts the clients that set up, and the others when those are done. */
+    void start(SimGroup group) {
+        List<SimClient> first = clients.stream()
+                .filter(client -> client.setsUp() && !client.isDone())
+                .toList();
+        clients.forEach(client -> client.setHeldBack(!first.isEmpty() && !client.setsUp()));
+        clients.forEach(SimClient::start);
+        if (!first.isEmpty()) {
+            group.after(SET_UP_POLL_MICROS, () -> start(group));
         }
     }
 

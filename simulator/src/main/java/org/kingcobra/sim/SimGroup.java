@@ -126,10 +126,12 @@ final class SimGroup {
         }
     }
 
-    /** An old release may lack a version. Any other misfit shows services that are not deterministic. */
+    /** An old release may lack a version. Any other misfit shows a change without a version, or services that are not deterministic. */
     private void stopUnfit(int seat, SimReplica replica, UnfitServicesException unfit) {
         if (isUpgraded() && unfit.lacksVersion() && !machines.isUpgraded(seat)) {
             log.tell(observer -> observer.lackedVersion(nowMicros(), seat));
+        } else if (isUpgraded() && !isByzantine(seat)) {
+            violate(Violation.ofUnfitRelease(nowMicros(), seat, replica.executed(), unfit.getMessage()));
         } else if (!isByzantine(seat)) {
             violate(new Violation("I1", nowMicros(), seat, replica.executed(), "it stops: " + unfit.getMessage()));
         }
@@ -157,7 +159,7 @@ final class SimGroup {
         for (int seat = 0; seat < shape.replicas(); seat++) {
             run(seat, replicas.get(seat)::start);
         }
-        clients().forEach(SimClient::start);
+        clients.start(this);
     }
 
     /** Starts everything and runs until all clients are done, or virtual time is over; whether they are. */
@@ -328,6 +330,10 @@ final class SimGroup {
 
     OrderSettings settings() {
         return shape.settings();
+    }
+
+    Workload workload() {
+        return shape.workload();
     }
 
     Session session() {

@@ -15,7 +15,7 @@ import org.kingcobra.sim.fault.FaultKind;
 /**
  * What a run came to.
  *
- * @param violations the earliest first
+ * @param violations the earliest first; at equal times, those with details first
  * @param trace equal for equal scenarios, on every machine
  * @param faults how many of each kind have begun
  * @param behaviours how often each took effect
@@ -30,7 +30,10 @@ public record SimReport(
         long virtualMicros,
         long events) {
     public SimReport {
-        violations = ImmutableList.sortedCopyOf(Comparator.comparingLong(Violation::atMicros), violations);
+        violations = ImmutableList.sortedCopyOf(
+                Comparator.comparingLong(Violation::atMicros)
+                        .thenComparing(found -> found.details().isEmpty()),
+                violations);
         faults = ImmutableSortedMap.copyOfSorted(faults);
         behaviours = ImmutableSortedMap.copyOfSorted(behaviours);
     }

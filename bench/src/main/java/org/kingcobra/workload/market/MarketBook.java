@@ -88,11 +88,6 @@ final class MarketBook implements Model {
     }
 
     @Override
-    public boolean isTotal() {
-        return true;
-    }
-
-    @Override
     public Optional<Reply> apply(int service, Ordered command) {
         return Optional.empty();
     }

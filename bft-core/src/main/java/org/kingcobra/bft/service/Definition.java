@@ -8,6 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
@@ -84,7 +85,9 @@ public final class Definition {
         RecordCodec<K> keyCodec = RecordCodec.of(keys);
         RecordCodec<V> valueCodec = RecordCodec.of(values);
         declareState(new Declaration(Kind.MAP, name, since, keyCodec, Optional.of(valueCodec)));
-        return new ServiceMap<>(service.state(), name, since, keyCodec, valueCodec);
+        ServiceMap<K, V> map = new ServiceMap<>(service.state(), name, since, keyCodec, valueCodec);
+        service.state().list(map::listed);
+        return map;
     }
 
     /**
@@ -109,7 +112,9 @@ public final class Definition {
     public <V> ServiceCell<V> cell(String name, Class<V> type, V initial) {
         RecordCodec<V> codec = RecordCodec.of(type);
         declareState(new Declaration(Kind.CELL, name, since, codec, Optional.empty()));
-        return new ServiceCell<>(service.state(), name, since, codec, initial);
+        ServiceCell<V> cell = new ServiceCell<>(service.state(), name, since, codec, initial);
+        service.state().list(() -> Stream.of(new StateEntry(name, Optional.empty(), cell.get())));
+        return cell;
     }
 
     private void declareState(Declaration declaration) {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.schema.KeyCodec;
@@ -162,6 +163,15 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
 
     SortKey<K> sortKey(K key) {
         return keyCodec.of(key, Math.max(since, state.versionFor(since)));
+    }
+
+    /** All entries, without counting work. */
+    Stream<StateEntry> listed() {
+        return view().entrySet().stream()
+                .map(entry -> new StateEntry(
+                        name,
+                        Optional.of(entry.getKey().key()),
+                        entry.getValue().value()));
     }
 
     KeyCodec<K> keyCodec() {

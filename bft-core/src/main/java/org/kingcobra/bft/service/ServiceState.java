@@ -3,7 +3,10 @@ package org.kingcobra.bft.service;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.StateSpace;
 
@@ -14,6 +17,7 @@ final class ServiceState {
 
     private final StateSpace space;
     private final StorageQuota quota;
+    private final List<Supplier<Stream<StateEntry>>> collections = new ArrayList<>();
     private boolean isDefining = true;
     private boolean isReadOnly;
 
@@ -28,6 +32,15 @@ final class ServiceState {
 
     StorageQuota quota() {
         return quota;
+    }
+
+    /** Adds one of the author's maps or cells to {@link #entries}. */
+    void list(Supplier<Stream<StateEntry>> collection) {
+        collections.add(collection);
+    }
+
+    Stream<StateEntry> entries() {
+        return collections.stream().flatMap(Supplier::get);
     }
 
     boolean isDefining() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
@@ -33,8 +34,8 @@ final class ServiceTimers {
     ServiceTimers(TypedService service, ServiceState state) {
         this.service = service;
         int since = Mount.FIRST_VERSION;
-        pending =
-                new ServiceMap<>(state, "$timers", since, RecordCodec.of(TimerId.class), RecordCodec.of(Pending.class));
+        pending = new ServiceMap<>(
+                state, StateEntry.TIMERS, since, RecordCodec.of(TimerId.class), RecordCodec.of(Pending.class));
         postponed =
                 new ServiceMap<>(state, "$postponed", since, RecordCodec.of(Long.class), RecordCodec.of(Long.class));
         lastNumber = state.space().cell("$timer", Codec.LONG, 0L);
@@ -55,6 +56,14 @@ final class ServiceTimers {
         if (pending.remove(id).isEmpty()) {
             postponed.remove(id.number()).ifPresent(due -> pending.remove(new TimerId(due, id.number())));
         }
+    }
+
+    /** The pending timers with their records, without counting work. */
+    Stream<StateEntry> entries() {
+        return pending.listed().map(entry -> {
+            Pending timer = (Pending) entry.value();
+            return new StateEntry(entry.collection(), entry.key(), service.timerValue(timer.name(), timer.body()));
+        });
     }
 
     /** Fires the timers that are due, until the budget ends. Timers that they set wait for the next clock reading. */
@@ -80,7 +89,7 @@ final class ServiceTimers {
         Ordered cause = reading.as(timer.client());
         Reply reply = context.attempt(
                 cause,
-                () -> "the timer " + service.describeTimer(timer.name(), timer.body()),
+                () -> "the timer " + service.timerValue(timer.name(), timer.body()),
                 own -> service.runTimer(timer.name(), timer.body(), cause, own));
         if (reply.is(HostStatus.SERVICE_FAILED)) {
             int doublings = Math.min(timer.failures(), RETRY_DOUBLINGS_MAX);

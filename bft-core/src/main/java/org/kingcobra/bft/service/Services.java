@@ -6,8 +6,10 @@ import com.google.common.base.CaseFormat;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -79,6 +81,25 @@ public final class Services {
             }
         }
         return schema.build();
+    }
+
+    /** The class of the object that the author of a mounted service wrote. */
+    public static Class<?> implementationClass(Mount mount) {
+        Service service = mount.factory().apply(new StateSpace(mount.name(), new Journal()));
+        return (service instanceof Dispatcher typed ? typed.implementation() : service).getClass();
+    }
+
+    /** All that a typed service holds between two commands: its maps and cells, then its timers. Empty for other services. */
+    public static List<StateEntry> entries(Service service) {
+        return service instanceof TypedService typed
+                ? Stream.concat(typed.state().entries(), typed.timers().entries())
+                        .toList()
+                : List.of();
+    }
+
+    /** As {@link #entries}, only the pending timers, in the order in which they fall due. */
+    public static List<StateEntry> timers(Service service) {
+        return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();
     }
 
     private static TypedService dryRun(Function<Definition, ?> factory) {

@@ -246,13 +246,11 @@ final class TypedService implements Dispatcher {
         }
     }
 
-    /** The timer's record, for the log. */
-    String describeTimer(String name, ByteString body) {
+    /** The timer's record, or its name if that cannot be decoded; for people. */
+    Object timerValue(String name, ByteString body) {
         Handler handler = inForce(timerHandlers, name);
         try {
-            return handler == null
-                    ? name
-                    : handler.declaration().type().decode(body).toString();
+            return handler == null ? name : handler.declaration().type().decode(body);
         } catch (MalformedStateException e) {
             return name;
         }

@@ -27,11 +27,6 @@ public interface Model {
      */
     Optional<Reply> apply(int service, Ordered command);
 
-    /** Whether the services refuse whatever they cannot do, bytes without a meaning included. Those of tests may throw at such. */
-    default boolean isTotal() {
-        return false;
-    }
-
     /** What the operation was answered in the group, whether or not the model knows what it must be; each once and in order. */
     default void answered(int service, Ordered command, Reply reply) {}
 

@@ -176,9 +176,6 @@ final class Reexecution implements Check, Order {
                 Optional<Reply> expected = known;
                 if (known.isEmpty()) {
                     expected = execute(envelope, i, actual);
-                    if (expected.isEmpty() && actual.is(HostStatus.SERVICE_FAILED) && mustNotThrow(envelope)) {
-                        violation("I17", event, "a service threw at " + operation(reply, i));
-                    }
                     if (!isPutOff(envelope.operations().get(i), actual)) {
                         windows.take(envelope, i, expected.orElse(actual), event.sequence());
                     }
@@ -187,12 +184,6 @@ final class Reexecution implements Check, Order {
                     compare(reply, i, expected.get(), known.isPresent());
                 }
             }
-        }
-
-        /** At what the honest ask for, and at a clock, no service may. */
-        private boolean mustNotThrow(Envelope envelope) {
-            return services.model().isTotal()
-                    || asked.find(envelope.bytes()).filter(Signed::honest).isPresent();
         }
 
         /** Until another change of the membership has taken effect. */

@@ -4,16 +4,18 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Something that must never be.
  *
- * @param invariant I1 to I22, or I0 for a bug of our own that stopped somebody
+ * @param invariant I1 to I23, or I0 for a bug of our own that stopped somebody
  * @param node where it was seen: a seat, or a client after the seats; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it is about; 0 if about none
  * @param what one sentence
+ * @param details lines that show its cause, such as a stack trace; a report then leaves out the violations that follow
  */
-public record Violation(String invariant, long atMicros, int node, long sequence, String what) {
+public record Violation(String invariant, long atMicros, int node, long sequence, String what, List<String> details) {
     public static final int NOWHERE = -1;
 
     /** What must hold, from I0 on. */
@@ -40,11 +42,24 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             "a correct leader is left only when it was late",
             "what has a deadline ends at it, and money goes where it was promised",
             "what the test itself says holds after every operation",
-            "a service switches only to a version that all voters have announced, or a quorum after the authority's order");
+            "a service switches only to a version that all voters have announced, or a quorum after the authority's order",
+            "a new release can continue the history of the earlier one");
 
     public Violation {
         checkArgument(
-                invariant.matches("I([0-9]|1[0-9]|2[0-2])"), "expected an invariant from I0 to I22, got %s", invariant);
+                invariant.matches("I([0-9]|1[0-9]|2[0-3])"), "expected an invariant from I0 to I23, got %s", invariant);
+        details = ImmutableList.copyOf(details);
+    }
+
+    /** A violation without details. */
+    public Violation(String invariant, long atMicros, int node, long sequence, String what) {
+        this(invariant, atMicros, node, sequence, what, List.of());
+    }
+
+    /** I23, with the message by which a release refuses to run. */
+    public static Violation ofUnfitRelease(long atMicros, int node, long sequence, @Nullable String refusal) {
+        String advice = "Put each change of a service under a new version: see docs/how-to/upgrade.md.";
+        return new Violation("I23", atMicros, node, sequence, "a release refuses to run: " + refusal, List.of(advice));
     }
 
     /** What should have held. */

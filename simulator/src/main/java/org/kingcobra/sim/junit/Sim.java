@@ -8,16 +8,22 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.sim.ClientLoad;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.check.ServiceExceptions;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.service.Draw;
+import org.kingcobra.sim.service.ServiceSim;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.StateMachineWorkload.Asks;
@@ -27,8 +33,8 @@ import org.kingcobra.sim.workload.Workload;
 /**
  * What a test in simulation runs: services, who asks them for what, and what may go wrong. Whatever the service, every run is
  * checked for agreement, for replies that equal those of the service asked alone and in order, for operations executed once, for
- * nothing acknowledged being lost, and for every client being answered once faults end. A state machine must not throw at what honest
- * clients ask. Whether the answers are what they should be is not known here.
+ * nothing acknowledged being lost, and for every client being answered once faults end. Any exception in a service fails the
+ * test, unless it is {@link #expectingException expected}. Whether the answers are what they should be is not known here.
  */
 public final class Sim {
     private static final String NAME = "test";
@@ -37,10 +43,38 @@ public final class Sim {
     private final List<ClientFaultKind> byzantineClients = new ArrayList<>();
     private final Set<Mark> expected = EnumSet.noneOf(Mark.class);
     private Optional<Workload> workload = Optional.empty();
+    private final List<Class<? extends Throwable>> exceptions = new ArrayList<>();
+    private Optional<ServiceSim<?>> service = Optional.empty();
     private Optional<Size> size = Optional.empty();
     private Optional<FaultPlan> plan = Optional.empty();
 
     Sim() {}
+
+    /**
+     * A typed service on every replica, such as {@code Inventory::new}.
+     *
+     * @param generator draws a client's next command or query; {@link ServiceSim} lists what else it may return
+     */
+    public <S> ServiceSim<S> service(Function<Definition, S> factory, Function<Draw, ?> generator) {
+        return service(ServiceSim.of(factory, generator));
+    }
+
+    /** As {@link #service(Function, Function)}, with {@link Draw#anyRequest} as the generator. */
+    public <S> ServiceSim<S> service(Function<Definition, S> factory) {
+        return service(factory, Draw::anyRequest);
+    }
+
+    /** As {@link #service(Function, Function)}, for a service that has its own name, tag or configuration. */
+    public <S> ServiceSim<S> service(Class<S> type, Mount mount, Function<Draw, ?> generator) {
+        return service(ServiceSim.of(type, mount, generator));
+    }
+
+    private <S> ServiceSim<S> service(ServiceSim<S> test) {
+        workload(test.workload());
+        exceptions.forEach(test::expectingException);
+        service = Optional.of(test);
+        return test;
+    }
 
     /**
      * A state machine on every replica.
@@ -103,9 +137,25 @@ public final class Sim {
         return this;
     }
 
+    /** An exception of this class in a service does not fail the test. */
+    public Sim expectingException(Class<? extends Throwable> exception) {
+        exceptions.add(exception);
+        service.ifPresent(test -> test.expectingException(exception));
+        return this;
+    }
+
+    boolean expects(Throwable thrown) {
+        return exceptions.stream().anyMatch(exception -> ServiceExceptions.isOf(exception, thrown));
+    }
+
+    /** Whether each replica is to load the service's classes for itself. */
+    boolean separatesClasses() {
+        return service.isPresent() || workload() instanceof StateMachineWorkload;
+    }
+
     Workload workload() {
-        return workload.orElseThrow(
-                () -> new IllegalStateException("expected the test to call stateMachine(...) or workload(...)"));
+        return workload.orElseThrow(() -> new IllegalStateException(
+                "expected the test to call service(...), stateMachine(...) or workload(...)"));
     }
 
     Set<Mark> expected() {

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
-import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.Workload;
 
 /** Gives a {@link SimTest} its {@link Sim}, and runs the schedules once the method has said what is to run. */
@@ -46,12 +45,12 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
                 .run();
     }
 
-    /** The state machine with other classes, for each replica; none, and a warning, where they cannot be loaded again. */
+    /** The service with other classes, for each replica; none, and a warning, where they cannot be loaded again. */
     @SuppressWarnings("IllegalCatch") // the test's own code, run once more
     private static List<Workload> copies(ExtensionContext context, int replicas) {
         List<Workload> copies = new ArrayList<>();
         try {
-            while (sim(context).workload() instanceof StateMachineWorkload && copies.size() < replicas) {
+            while (sim(context).separatesClasses() && copies.size() < replicas) {
                 copies.add(SeparateClasses.workload(context.getRequiredTestClass(), context.getRequiredTestMethod()));
             }
             return copies;

@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Shrinker;
@@ -32,6 +34,7 @@ import org.kingcobra.sim.timeline.HtmlTimeline;
 import org.kingcobra.sim.timeline.ReportText;
 import org.kingcobra.sim.timeline.Timeline;
 import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.OperationText;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
@@ -96,7 +99,7 @@ final class SimRuns {
     }
 
     private Workload tested(Scenario scenario) {
-        return new TestedWorkload(sim.workload(), copies, scenario.settings().checkpointInterval());
+        return new TestedWorkload(sim.workload(), copies, scenario.settings().checkpointInterval(), sim::expects);
     }
 
     /** What stops the run itself, such as an assertion inside the service, is told with what replays it. */
@@ -113,12 +116,18 @@ final class SimRuns {
     /** The report of the run itself: where chance is at work, the same scenario may not fail again. */
     private SimReport smallest(SimReport violating) {
         TreeSet<String> broken = new TreeSet<>();
-        violating.violations().stream().map(Violation::invariant).forEach(broken::add);
+        boolean isExplained = !violating.violations().get(0).details().isEmpty();
+        violating.violations().stream()
+                .limit(isExplained ? 1 : Long.MAX_VALUE)
+                .map(Violation::invariant)
+                .forEach(broken::add);
         AtomicReference<SimReport> smallest = new AtomicReference<>(violating);
         Predicate<Scenario> stillFails = smaller -> {
             SimReport report = run(smaller);
-            boolean fails =
-                    report.violations().stream().map(Violation::invariant).anyMatch(broken::contains);
+            boolean fails = report.violations().stream()
+                    .limit(isExplained ? 1 : Long.MAX_VALUE)
+                    .map(Violation::invariant)
+                    .anyMatch(broken::contains);
             if (fails) {
                 smallest.set(report);
             }
@@ -129,7 +138,8 @@ final class SimRuns {
     }
 
     private AssertionError failure(SimReport report, String which) {
-        Timeline timeline = new Timeline(report.scenario().replicas());
+        Timeline timeline =
+                new Timeline(report.scenario().replicas(), sim.workload().text());
         SimReport again = Simulation.run(report.scenario(), tested(report.scenario()), timeline);
         List<String> lines = new ArrayList<>();
         lines.add(which + " " + ReportText.headline(report));
@@ -138,7 +148,7 @@ final class SimRuns {
             lines.add("run again, it went another way: the service is not deterministic");
         }
         lines.add("replay: @SimTest(replay = \"" + report.scenario() + "\")");
-        lines.add("timeline: " + page.write(HtmlTimeline.of(report, timeline)));
+        lines.add("timeline: " + page.write(HtmlTimeline.of(again.isClean() ? report : again, timeline)));
         return new AssertionError(String.join("\n", lines));
     }
 
@@ -190,7 +200,8 @@ final class SimRuns {
      * @param copies the same with other classes, for the replicas in turn; none if they share those of the test
      * @param comparedEvery so many sequences the states of replicas are compared
      */
-    record TestedWorkload(Workload own, List<Workload> copies, int comparedEvery) implements Workload {
+    record TestedWorkload(Workload own, List<Workload> copies, int comparedEvery, Predicate<Throwable> isExpected)
+            implements Workload {
         TestedWorkload {
             copies = ImmutableList.copyOf(copies);
         }
@@ -216,10 +227,30 @@ final class SimRuns {
         }
 
         @Override
+        public boolean isUpgraded() {
+            return own.isUpgraded();
+        }
+
+        @Override
+        public Optional<Identity> identity(int client) {
+            return own.identity(client);
+        }
+
+        @Override
+        public boolean expects(Throwable thrown) {
+            return isExpected.test(thrown) || own.expects(thrown);
+        }
+
+        @Override
+        public Optional<OperationText> text() {
+            return own.text();
+        }
+
+        @Override
         public Workload sized(Size size) {
             List<Workload> sized =
                     copies.stream().map(workload -> workload.sized(size)).toList();
-            return new TestedWorkload(own.sized(size), sized, comparedEvery);
+            return new TestedWorkload(own.sized(size), sized, comparedEvery, isExpected);
         }
 
         @Override
@@ -234,6 +265,11 @@ final class SimRuns {
                 @Override
                 public List<Mount> mounts() {
                     return others.get(incarnations++ % others.size()).mounts();
+                }
+
+                @Override
+                public List<Mount> earlierMounts() {
+                    return others.get(incarnations++ % others.size()).earlierMounts();
                 }
 
                 @Override

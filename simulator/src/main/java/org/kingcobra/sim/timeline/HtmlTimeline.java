@@ -2,6 +2,7 @@ package org.kingcobra.sim.timeline;
 
 import com.google.common.html.HtmlEscapers;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.timeline.FaultWords.NodeNames;
 import org.kingcobra.sim.timeline.Rows.TimelineRow;
@@ -40,6 +41,10 @@ public final class HtmlTimeline {
             tr.healed td { border-top: 2px solid var(--execute); color: var(--execute); padding: 4px 8px; }
             tr.violates td { border-top: 2px solid var(--violate); border-bottom: 2px solid var(--violate);
               color: var(--violate); font-weight: 600; padding: 6px 8px; }
+            .lines { display: block; margin: 2px 0 4px; color: var(--ink); font: 11px/1.5 ui-monospace, monospace; }
+            .lines span { display: block; padding-left: 2ch; text-indent: -2ch; white-space: pre-wrap; }
+            tr.violates .lines { font-size: 12px; }
+            #violation { outline: 0; scroll-margin: 40vh 0 10vh; }
             .orders { color: var(--order); } .changes-leader { color: var(--change); } .executes { color: var(--execute); }
             .asks { color: var(--ask); } .fails { color: var(--fail); font-weight: 600; }
             .reports { color: var(--report); font-weight: 600; }
@@ -50,11 +55,13 @@ public final class HtmlTimeline {
     private static final int TIME_WIDTH = 108;
 
     private static final int NODE_WIDTH = 120;
+    private static final int RECORDS_WIDTH = 420;
 
     private final SimReport report;
     private final Timeline timeline;
     private final FaultBands bands;
     private final StringBuilder page = new StringBuilder();
+    private boolean hasShownViolation;
 
     private HtmlTimeline(SimReport report, Timeline timeline) {
         this.report = report;
@@ -85,10 +92,14 @@ public final class HtmlTimeline {
                 .append("</h1>\n<pre>")
                 .append(escaped(String.join("\n", ReportText.lines(report))))
                 .append("</pre>\n");
+        if (!report.isClean()) {
+            page.append("<p><a href=\"#violation\">Go to the violation</a></p>\n");
+        }
         allFaults();
         legend();
         page.append("</header>\n<table style=\"min-width:")
-                .append(TIME_WIDTH + NODE_WIDTH * timeline.nodes())
+                .append(TIME_WIDTH
+                        + IntStream.range(0, timeline.nodes()).map(this::width).sum())
                 .append("px\">\n");
         heads();
         rows();
@@ -125,11 +136,16 @@ public final class HtmlTimeline {
     private void heads() {
         page.append("<thead><tr><th class=\"time\">time</th>");
         for (int node = 0; node < timeline.nodes(); node++) {
-            page.append(bands.isByzantine(node) ? "<th class=\"faulty\">" : "<th>")
+            page.append(bands.isByzantine(node) ? "<th class=\"faulty\"" : "<th")
+                    .append(timeline.showsOperations() ? " style=\"width:" + width(node) + "px\">" : ">")
                     .append(NodeNames.node(node, report.scenario().replicas()))
                     .append("</th>");
         }
         page.append("</tr></thead>\n<tbody>\n");
+    }
+
+    private int width(int node) {
+        return timeline.showsOperations() && node >= report.scenario().replicas() ? RECORDS_WIDTH : NODE_WIDTH;
     }
 
     private void rows() {
@@ -152,10 +168,14 @@ public final class HtmlTimeline {
     private void wide(String style, long atMicros, String text) {
         page.append("<tr class=\"").append(style).append("\">");
         time(atMicros);
+        boolean isFirstViolation = !hasShownViolation && style.equals(style(Kind.VIOLATES));
+        hasShownViolation |= isFirstViolation;
         page.append("<td colspan=\"")
                 .append(timeline.nodes())
                 .append("\">")
-                .append(escaped(text))
+                // A browser scrolls to the element that has the focus, so the page needs no script.
+                .append(isFirstViolation ? "<span id=\"violation\" tabindex=\"-1\" autofocus></span>" : "")
+                .append(withLines(text))
                 .append("</td></tr>\n");
     }
 
@@ -184,8 +204,17 @@ public final class HtmlTimeline {
                 .append("\" title=\"")
                 .append(NodeNames.time(moment.atMicros()))
                 .append("\">")
-                .append(escaped(moment.what()))
+                .append(withLines(moment.what()))
                 .append("</span>");
+    }
+
+    /** The first line as text, and the others in a block below it. */
+    private static String withLines(String text) {
+        List<String> lines = escaped(text).lines().toList();
+        return lines.size() <= 1
+                ? escaped(text)
+                : lines.get(0) + "<span class=\"lines\"><span>"
+                        + String.join("</span><span>", lines.subList(1, lines.size())) + "</span></span>";
     }
 
     private void time(long atMicros) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -15,7 +16,7 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.timeline.FaultWords.NodeNames;
 import org.kingcobra.sim.workload.Workloads;
 
-/** What a run came to, in 5 to 15 lines. */
+/** What a run came to, in 5 to 15 lines and the details of a violation. */
 public final class ReportText {
     /** Lines for faults: where there are more, the last says how many. */
     static final int FAULT_LINES = 4;
@@ -47,7 +48,7 @@ public final class ReportText {
                 : "@SimTest(replay = \"" + scenario + "\")";
     }
 
-    /** What was violated, in which group, under which faults; at most 11 lines. */
+    /** What was violated, in which group, under which faults; at most 11 lines beside details. */
     public static List<String> summary(SimReport report) {
         return new ReportText(report).write();
     }
@@ -98,6 +99,10 @@ public final class ReportText {
 
     /** Of each invariant the earliest first: the others say less that is new. */
     private void violations(int replicas) {
+        if (!report.isClean() && !report.violations().get(0).details().isEmpty()) {
+            explained(replicas);
+            return;
+        }
         List<Violation> all = new ArrayList<>();
         List<Violation> further = new ArrayList<>();
         Set<String> told = new HashSet<>();
@@ -108,6 +113,25 @@ public final class ReportText {
         }
         lines.addAll(shortened(
                 all.stream().map(violation -> line(violation, replicas)).toList(), VIOLATION_LINES));
+    }
+
+    /** The first violation with its details, and any exception. The others most often follow from it. */
+    private void explained(int replicas) {
+        Violation first = report.violations().get(0);
+        Set<String> further = new LinkedHashSet<>();
+        for (Violation violation : report.violations()) {
+            boolean isNew = further.add(violation.invariant());
+            if (isNew
+                    && (violation.equals(first)
+                            || (violation.invariant().equals("I17")
+                                    && !violation.details().isEmpty()))) {
+                lines.add(line(violation, replicas)).addAll(violation.details());
+            }
+        }
+        further.remove(first.invariant());
+        if (!further.isEmpty()) {
+            lines.add("then violated: " + String.join(", ", further));
+        }
     }
 
     private void faults() {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.timeline.Timeline.Moment;
@@ -57,7 +58,8 @@ final class Rows {
                 violation.node(),
                 Kind.VIOLATES,
                 violation.invariant() + ", "
-                        + ReportText.where(violation, report.scenario().replicas()));
+                        + ReportText.where(violation, report.scenario().replicas())
+                        + violation.details().stream().map(line -> "\n" + line).collect(Collectors.joining()));
     }
 
     /** One line of the page: what some nodes did at about the same time. */

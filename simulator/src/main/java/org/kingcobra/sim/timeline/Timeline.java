@@ -2,13 +2,18 @@ package org.kingcobra.sim.timeline;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -16,6 +21,7 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.Observer;
 import org.kingcobra.sim.SimMessage;
@@ -25,6 +31,7 @@ import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.timeline.FaultWords.NodeNames;
 import org.kingcobra.sim.timeline.Timeline.Moment.Kind;
+import org.kingcobra.sim.workload.OperationText;
 
 /** Writes down what happens in a run, to be shown. */
 public final class Timeline implements Observer {
@@ -38,10 +45,19 @@ public final class Timeline implements Observer {
     /** Who came to what first, by sequence. */
     private final TreeMap<Long, Head> heads = new TreeMap<>();
 
+    private final Optional<OperationText> text;
+    private final Map<OperationId, RequestedOperation> asked = new TreeMap<>();
+
     private int nodes;
     private long healedMicros = Long.MAX_VALUE;
 
     public Timeline(int replicas) {
+        this(replicas, Optional.empty());
+    }
+
+    /** @param text shows operations, answers and events; without it, operations have only their numbers */
+    public Timeline(int replicas, Optional<OperationText> text) {
+        this.text = text;
         this.replicas = replicas;
         this.nodes = replicas;
     }
@@ -54,6 +70,11 @@ public final class Timeline implements Observer {
     /** Replicas, and the clients that did something. */
     int nodes() {
         return nodes;
+    }
+
+    /** Whether clients' moments hold whole operations, which need wide columns. */
+    boolean showsOperations() {
+        return text.isPresent();
     }
 
     /** When faults ended, if they did. */
@@ -120,7 +141,28 @@ public final class Timeline implements Observer {
         Digest head = execution.chainHead();
         String what =
                 "executes " + batch.sequence() + " (" + batch.envelopes().size() + "), head " + head.abbreviated();
-        compared(new Moment(atMicros, seat, Kind.EXECUTES, what), batch.sequence(), head);
+        String events = heads.containsKey(batch.sequence()) ? "" : events(execution);
+        compared(new Moment(atMicros, seat, Kind.EXECUTES, what + events), batch.sequence(), head);
+    }
+
+    private String events(Execution execution) {
+        StringBuilder lines = new StringBuilder();
+        for (Execution.Answer answer : execution.leaves()) {
+            if (text.isPresent() && answer.topic().isPresent()) {
+                String topic = answer.topic().get();
+                lines.append("\npublishes ")
+                        .append(text.get().event(topic, payload(answer)).orElse(topic));
+            }
+        }
+        return lines.toString();
+    }
+
+    private static ByteString payload(Execution.Answer event) {
+        try {
+            return Leaf.parseFrom(event.leaf()).getEvent().getPayload();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+        }
     }
 
     private void compared(Moment moment, long sequence, Digest head) {
@@ -143,13 +185,31 @@ public final class Timeline implements Observer {
         Envelope envelope = event.envelope();
         String which =
                 operations(envelope.firstOperation(), envelope.operations().size());
-        add(event.atMicros(), event.node(), Kind.ASKS, "asks for " + which);
+        StringBuilder what = new StringBuilder("asks for " + which);
+        for (int i = 0; i < envelope.operations().size() && text.isPresent(); i++) {
+            RequestedOperation operation = envelope.operations().get(i);
+            asked.put(envelope.operationId(i), operation);
+            what.append('\n').append(text.get().operation(operation));
+        }
+        add(event.atMicros(), event.node(), Kind.ASKS, what.toString());
     }
 
     @Override
     public void answered(Answered event, ByteString leaf) {
         String which = operations(event.first().number(), event.replies().size());
-        add(event.atMicros(), event.node(), Kind.ASKS, "has the answer to " + which);
+        StringBuilder what = new StringBuilder("has the answer to " + which);
+        for (int i = 0; i < event.replies().size(); i++) {
+            RequestedOperation operation = asked.get(event.operation(i));
+            if (operation != null) {
+                what.append(exchange(operation, event.replies().get(i)));
+            }
+        }
+        add(event.atMicros(), event.node(), Kind.ASKS, what.toString());
+    }
+
+    private String exchange(RequestedOperation operation, Reply reply) {
+        return text.map(shown -> "\n" + shown.operation(operation) + " -> " + shown.answer(operation, reply))
+                .orElse("");
     }
 
     private static String operations(long first, int count) {
@@ -159,7 +219,7 @@ public final class Timeline implements Observer {
     @Override
     public void read(Read event) {
         String what = "read outside the order, asked at " + NodeNames.time(event.askedMicros());
-        add(event.answeredMicros(), event.node(), Kind.ASKS, what);
+        add(event.answeredMicros(), event.node(), Kind.ASKS, what + exchange(event.operation(), event.reply()));
     }
 
     @Override

@@ -24,6 +24,11 @@ public interface Actor {
         return false;
     }
 
+    /** Whether it sets the services up. It then asks without delay and is never Byzantine, and the others wait until it is done. */
+    default boolean setsUp() {
+        return false;
+    }
+
     /** What it asks for when all is over, to see that the group goes on, given what it has asked for last. */
     default List<RequestedOperation> farewell(List<RequestedOperation> latest) {
         return latest;

@@ -50,6 +50,12 @@ public final class RegisterWorkload implements Workload {
         return 4;
     }
 
+    /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
+    @Override
+    public boolean expects(Throwable thrown) {
+        return thrown instanceof IndexOutOfBoundsException;
+    }
+
     @Override
     public Workload sized(Size other) {
         return new RegisterWorkload(other);

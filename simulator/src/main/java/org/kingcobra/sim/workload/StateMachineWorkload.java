@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
@@ -92,8 +91,8 @@ public record StateMachineWorkload(
     }
 
     /**
-     * What is asked of a user's state machine, seen at the one that executes each operation once and in order. I17: it does not throw at
-     * what honest clients ask, and a refusal changes nothing. I21: the test's own invariant holds.
+     * What is asked of a user's state machine, seen at the one that executes each operation once and in order. I17: a refusal
+     * changes nothing. I21: the test's own invariant holds.
      */
     static final class MachineRules implements Model {
         private record Broken(String invariant, String what) {}
@@ -145,18 +144,6 @@ public record StateMachineWorkload(
                                 one.invariant(), event.atMicros(), Violation.NOWHERE, event.sequence(), one.what()));
                     }
                     broken.clear();
-                }
-
-                @Override
-                public void answered(Answered event) {
-                    for (int i = 0; i < event.replies().size(); i++) {
-                        long number = event.operation(i).number();
-                        if (event.replies().get(i).is(HostStatus.SERVICE_FAILED)) {
-                            String what = "the service threw " + thrown.get(event.operation(i)) + " at operation "
-                                    + number + ": it is to refuse what it cannot do";
-                            findings.add(new Violation("I17", event.atMicros(), event.node(), 0, what));
-                        }
-                    }
                 }
             };
         }

@@ -1,5 +1,8 @@
 package org.kingcobra.sim.workload;
 
+import java.util.Optional;
+import org.kingcobra.bft.model.Identity;
+
 /**
  * Services and who asks them for what. Equal settings give equal sessions. To be found by name, in replay strings and on the
  * command line, a workload is named in {@code META-INF/services} and has a constructor without parameters.
@@ -28,6 +31,21 @@ public interface Workload {
     /** Whether the replicas begin with {@link Session#earlierMounts}, and an operator upgrades them during the run. */
     default boolean isUpgraded() {
         return false;
+    }
+
+    /** The key of a client, if that is the same in every run. */
+    default Optional<Identity> identity(int client) {
+        return Optional.empty();
+    }
+
+    /** Whether a service may throw this. Any other exception violates I17. */
+    default boolean expects(Throwable thrown) {
+        return false;
+    }
+
+    /** How the page of a run shows operations; by their numbers if this is empty. */
+    default Optional<OperationText> text() {
+        return Optional.empty();
     }
 
     /** The same with more or less to do; a workload that needs certain clients may give itself more of them. */

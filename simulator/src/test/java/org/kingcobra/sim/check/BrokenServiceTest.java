@@ -123,7 +123,8 @@ class BrokenServiceTest {
         Violation first = report.violations().get(0);
         assertEquals("I17", first.invariant(), report.violations().toString());
         assertTrue(
-                first.what().matches("the service threw java.lang.IllegalStateException: full at operation \\d+: .*"),
+                first.what()
+                        .matches("state-machine threw java.lang.IllegalStateException: full during operation \\d+ .*"),
                 first.what());
     }
 

@@ -170,8 +170,23 @@ class SimRunsTest {
 
     /** The group answers for it that it has failed, and so it must alone. */
     @SimTest(schedules = 20)
-    void aServiceThatThrowsAtWhatItCannotReadPasses(Sim sim) {
-        sim.stateMachine(Reader::new, SimRunsTest::number).byzantineClients(ClientFaultKind.GARBAGE);
+    void anExpectedExceptionPasses(Sim sim) {
+        sim.stateMachine(Reader::new, SimRunsTest::number)
+                .byzantineClients(ClientFaultKind.GARBAGE)
+                .expectingException(NumberFormatException.class);
+    }
+
+    @Test
+    void anExceptionAtAByzantineClientsJunkFailsWithClassMessageAndStack() {
+        Sim sim = new Sim()
+                .stateMachine(Reader::new, SimRunsTest::number)
+                .byzantineClients(ClientFaultKind.GARBAGE)
+                .expectingException(IllegalStateException.class)
+                .noFaults();
+        String message = String.valueOf(
+                assertThrows(AssertionError.class, () -> runs(sim, 1).run()).getMessage());
+        assertTrue(message.contains("threw java.lang.NumberFormatException: For input string: \"?\""), message);
+        assertTrue(message.contains("SimRunsTest$Reader.apply(SimRunsTest.java:"), message);
     }
 
     @Test
@@ -220,7 +235,7 @@ class SimRunsTest {
     void aTestWithoutAServiceIsToldWhatIsMissing() {
         IllegalStateException thrown = assertThrows(
                 IllegalStateException.class, () -> runs(new Sim(), 1).run());
-        assertEquals("expected the test to call stateMachine(...) or workload(...)", thrown.getMessage());
+        assertEquals("expected the test to call service(...), stateMachine(...) or workload(...)", thrown.getMessage());
     }
 
     @Test

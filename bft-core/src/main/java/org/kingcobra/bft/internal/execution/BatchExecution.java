@@ -29,6 +29,7 @@ import org.kingcobra.bft.state.WorkMeter;
 /** One batch on its way: the answers so far and the digest of what was executed. */
 final class BatchExecution {
     private final ReplicaHost.Parts parts;
+    private final ReplicaHost.OperationListener listener;
     private final long sequence;
     private final Digest.Hasher executed;
     private final List<Execution.Answer> answers = new ArrayList<>();
@@ -38,7 +39,8 @@ final class BatchExecution {
     private int commandIndex;
     private long answerBytes;
 
-    BatchExecution(ReplicaHost.Parts parts, long sequence, Digest chainHead) {
+    BatchExecution(ReplicaHost.Parts parts, long sequence, Digest chainHead, ReplicaHost.OperationListener listener) {
+        this.listener = listener;
         this.parts = parts;
         this.sequence = sequence;
         this.executed = Digest.hasher().add(chainHead).add(sequence);
@@ -70,7 +72,7 @@ final class BatchExecution {
         WorkShares.Share share = shares.of(envelope.client());
         boolean isReplica = parts.state().configurations.at(sequence).seatOf(envelope.client()) >= 0;
         IntFunction<Reply> ofClient = parts.permits(envelope.client())
-                ? index -> run(envelope, index, share)
+                ? index -> reported(envelope, index, run(envelope, index, share))
                 : index -> Reply.refused(HostStatus.CLIENT_NOT_PERMITTED);
         EnvelopeExecution execution = new EnvelopeExecution(
                 envelope,
@@ -98,7 +100,14 @@ final class BatchExecution {
     /** A replica's own commands never wait for work to be left, and work that falls due at a clock reading is charged to nobody. */
     private Reply runUnmetered(Envelope envelope, int index) {
         parts.journal().work().start(Long.MAX_VALUE);
-        return execute(envelope, index);
+        return reported(envelope, index, execute(envelope, index));
+    }
+
+    private Reply reported(Envelope envelope, int index, Reply reply) {
+        if (!EnvelopeExecution.isPutOff(reply)) {
+            listener.executed(envelope.operationId(index), envelope.operations().get(index), reply);
+        }
+        return reply;
     }
 
     /** Runs the operation if its client's share of the batch allows it; {@link EnvelopeExecution#PUT_OFF} otherwise. */

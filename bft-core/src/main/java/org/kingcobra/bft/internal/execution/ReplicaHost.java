@@ -21,8 +21,10 @@ import java.util.function.IntUnaryOperator;
 import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -107,6 +109,10 @@ public final class ReplicaHost {
             services.follow(services.newest());
         }
         journal.commit();
+    }
+
+    public HostRules rules() {
+        return parts.rules;
     }
 
     public long sequence() {
@@ -241,15 +247,26 @@ public final class ReplicaHost {
      * @throws UnfitServicesException if the batch puts a version in force that the mounts lack; likewise
      */
     public Execution apply(DecidedBatch batch) {
-        return archive().guard(() -> execute(batch));
+        return apply(batch, (id, operation, reply) -> {});
     }
 
-    private Execution execute(DecidedBatch batch) {
+    /** As {@link #apply(DecidedBatch)}. The listener may read the state after each operation. */
+    public Execution apply(DecidedBatch batch, OperationListener listener) {
+        return archive().guard(() -> execute(batch, listener));
+    }
+
+    /** Hears of each operation that a batch executes, when its effects stand or are undone. */
+    @FunctionalInterface
+    public interface OperationListener {
+        void executed(OperationId id, RequestedOperation operation, Reply reply);
+    }
+
+    private Execution execute(DecidedBatch batch, OperationListener listener) {
         check(batch.sequence() == sequence + 1, "batch %s after %s", batch.sequence(), sequence);
         sequence = batch.sequence();
         parts.commands.beginBatch();
         parts.state.beginBatch(sequence);
-        BatchExecution run = new BatchExecution(parts, sequence, chainHead);
+        BatchExecution run = new BatchExecution(parts, sequence, chainHead, listener);
         for (int i = 0; i < batch.envelopes().size(); i++) {
             run.execute(batch.envelopes().get(i), batch.digest(i));
         }
@@ -264,6 +281,15 @@ public final class ReplicaHost {
     public <S> S service(Class<S> type) {
         parts.journal.work().start(Long.MAX_VALUE);
         return parts.services.find(type);
+    }
+
+    /** The services in force by their names, to look at as with {@link #service}. */
+    public SortedMap<String, Service> servicesInForce() {
+        SortedMap<String, Service> services = new TreeMap<>();
+        for (int position = 0; position < parts.services.count(); position++) {
+            services.put(parts.services.name(position), parts.services.at(position));
+        }
+        return services;
     }
 
     /**

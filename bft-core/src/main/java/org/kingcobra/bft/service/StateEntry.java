@@ -1,0 +1,14 @@
+package org.kingcobra.bft.service;
+
+import java.util.Optional;
+
+/**
+ * One entry of a map, one cell or one pending timer, for tools that show a state. {@link Services#entries} lists them.
+ *
+ * @param collection the name of the map or cell, or {@link #TIMERS}
+ * @param key empty for a cell; a {@link TimerId} for a timer
+ */
+public record StateEntry(String collection, Optional<Object> key, Object value) {
+    /** The collection of pending timers. No map or cell can have this name. */
+    public static final String TIMERS = "$timers";
+}

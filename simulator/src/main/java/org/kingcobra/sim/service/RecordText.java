@@ -1,0 +1,169 @@
+package org.kingcobra.sim.service;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Declaration;
+import org.kingcobra.bft.service.Declaration.Kind;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.service.StateEntry;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.workload.OperationText;
+import org.kingcobra.sim.workload.Size;
+
+/** Decodes the requests, answers and events of some mounts, and shows them as records. */
+final class RecordText implements OperationText {
+    private static final int CHARACTERS_MAX = 300;
+    private static final int MICROS_DIGITS = 6;
+    private static final Pattern CLIENT = Pattern.compile("client [0-9a-f]{8}");
+    /** The text of a ByteString has its identity hash, which differs in every run. */
+    private static final Pattern IDENTITY_HASH = Pattern.compile("(?<=<ByteString)@[0-9a-f]+");
+
+    private final Map<Integer, String> serviceNames = new TreeMap<>();
+    private final Map<Integer, List<RecordCodec<?>>> requestsByTag = new TreeMap<>();
+    private final Map<String, Declaration> requests = new TreeMap<>();
+    /** An event need not be declared, but it often has the type of a timer, an answer or a value. */
+    private final Map<String, RecordCodec<?>> types = new TreeMap<>();
+
+    private final Map<String, String> clientNames = new TreeMap<>();
+
+    RecordText(List<Mount> mounts) {
+        for (Mount mount : mounts) {
+            Map<String, RecordCodec<?>> own = new TreeMap<>();
+            for (Declaration declaration : Services.declarations(mount)) {
+                types.put(declaration.type().name(), declaration.type());
+                declaration.result().ifPresent(result -> types.putIfAbsent(result.name(), result));
+                if (declaration.kind() == Kind.COMMAND || declaration.kind() == Kind.QUERY) {
+                    requests.put(declaration.name(), declaration);
+                    own.put(declaration.name(), declaration.type());
+                }
+            }
+            serviceNames.put(mount.tag(), mount.name());
+            requestsByTag.put(mount.tag(), List.copyOf(own.values()));
+        }
+    }
+
+    List<RecordCodec<?>> requestsOf(Mount mount) {
+        return requestsByTag.getOrDefault(mount.tag(), List.of());
+    }
+
+    private static Optional<NamedRequest> named(RequestedOperation operation) {
+        return operation.service() == NamedRequest.TAG ? NamedRequest.decode(operation.payload()) : Optional.empty();
+    }
+
+    private static Optional<Object> decode(RecordCodec<?> codec, ByteString bytes) {
+        try {
+            return Optional.of(codec.decodeAnswer(bytes));
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The value of the answer to a typed request that was done. */
+    Optional<Object> value(RequestedOperation operation, Reply reply) {
+        return named(operation)
+                .filter(request -> reply.isDone())
+                .map(request -> requests.get(request.name()))
+                .flatMap(Declaration::result)
+                .flatMap(codec -> decode(codec, reply.result()));
+    }
+
+    @Override
+    public String operation(RequestedOperation operation) {
+        Optional<NamedRequest> request = named(operation);
+        if (request.isEmpty()) {
+            String service = serviceNames.getOrDefault(operation.service(), "no service");
+            return line("bytes for " + service + " '" + TextFormat.escapeBytes(operation.payload()) + "'");
+        }
+        return Optional.ofNullable(requests.get(request.get().name()))
+                .flatMap(declaration -> decode(declaration.type(), request.get().body()))
+                .map(this::show)
+                .orElseGet(() -> line(request.get().name() + " '"
+                        + TextFormat.escapeBytes(request.get().body()) + "'"));
+    }
+
+    @Override
+    public String answer(RequestedOperation operation, Reply reply) {
+        if (reply.isDone()) {
+            return value(operation, reply).map(this::show).orElseGet(() -> show(reply));
+        }
+        Answer<?> refusal = Answer.of(reply, RecordCodec.of(Answer.Done.class));
+        return reply.effective()
+                ? show(reply)
+                : line("refused as " + refusal.status().name()
+                        + (refusal.explanation().isEmpty() ? "" : " (" + refusal.explanation() + ")"));
+    }
+
+    @Override
+    public Optional<String> event(String topic, ByteString payload) {
+        return Optional.ofNullable(
+                        types.get(Splitter.on('/').split(topic).iterator().next()))
+                .flatMap(codec -> decode(codec, payload))
+                .map(this::show);
+    }
+
+    String entry(String service, StateEntry entry) {
+        if (entry.key().orElse(entry) instanceof TimerId timer
+                && entry.collection().equals(StateEntry.TIMERS)) {
+            return service + " timer at " + seconds(timer.dueMicros()) + ": " + show(entry.value());
+        }
+        return service + " " + entry.collection()
+                + entry.key().map(key -> "[" + show(key) + "]").orElse("") + " = " + show(entry.value());
+    }
+
+    String client(ClientId client) {
+        return withClientNames(client.toString());
+    }
+
+    static String seconds(long micros) {
+        return BigDecimal.valueOf(micros, MICROS_DIGITS).toPlainString() + " s";
+    }
+
+    String show(Object value) {
+        return line(
+                value instanceof Message message
+                        ? message.getDescriptorForType().getName() + "["
+                                + TextFormat.printer().printToString(message).strip() + "]"
+                        : value.toString());
+    }
+
+    private String line(String text) {
+        String plain = IDENTITY_HASH.matcher(withClientNames(text)).replaceAll("");
+        return Ascii.truncate(plain.replaceAll("\\s*\\R\\s*", " "), CHARACTERS_MAX, "...");
+    }
+
+    /** Calls each client as the report and the page do. */
+    String withClientNames(String text) {
+        Matcher found = CLIENT.matcher(text);
+        return found.replaceAll(match -> clientNames.computeIfAbsent(match.group(), RecordText::nameOf));
+    }
+
+    private static String nameOf(String shown) {
+        if (shown.equals(ServiceWorkload.OPERATOR.id().toString())) {
+            return "the operator";
+        }
+        for (int number = 0; number < Size.CLIENTS_MAX; number++) {
+            if (shown.equals(ServiceWorkload.client(number).id().toString())) {
+                return "client " + number;
+            }
+        }
+        return shown;
+    }
+}

@@ -1,0 +1,395 @@
+package org.kingcobra.sim.service;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
+import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.service.StateEntry;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.ServiceExceptions;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.workload.Setting;
+
+/**
+ * The services alone: one more host, which executes each decided batch once and never restarts. It judges the answers,
+ * events and states of correct replicas and the reads of clients, and runs the test's own checks. It reports one violation.
+ */
+final class ServiceOracle implements Check, ServiceView {
+    /** At the end, this many clock readings go to the next timer each. */
+    private static final int SINGLE_READINGS_MAX = 200;
+    /** The rest go to the last timer. A periodic timer never ends, so the number has a limit. */
+    private static final int READINGS_MAX = 300;
+
+    private static final String ADVICE =
+            "A service must keep its state in maps and cells, and use no clock, chance or hash order.";
+
+    /** The oracle after a batch. */
+    private record Outcome(Execution execution, SortedMap<String, Digest> roots, StateImage state) {}
+
+    /** The answer to a read that the group has ordered. */
+    private record OrderedAnswer(RequestedOperation query, Reply reply) {}
+
+    private final ServiceSim<?> test;
+    private final Setting setting;
+    private final List<ClientId> clients;
+    private final int setUpSize;
+    private final RecordText text;
+    private final Transcript transcript;
+    /** Batches that a replica has executed and the oracle has not, because an earlier one is missing. */
+    private final TreeMap<Long, List<ByteString>> pending = new TreeMap<>();
+
+    private final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
+    private final Map<OperationId, Long> sequences = new TreeMap<>();
+    /** By virtual time, the newest batch of which a client has had an answer. */
+    private final TreeMap<Long, Long> acknowledged = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
+
+    private final Map<OrderedAnswer, Long> orderedAnswers = new LinkedHashMap<>();
+    /** The clock readings after the run, which no replica has signed. */
+    private final Map<ByteString, Envelope> lateReadings = new LinkedHashMap<>();
+
+    private Violations findings = new Violations();
+    private @Nullable ReplicaHost host;
+    private @Nullable StateImage firstState;
+    private List<StateEntry> timers = List.of();
+    private long timeMicros;
+    private long atMicros;
+    private int setUpCount;
+    private boolean hasFailed;
+
+    ServiceOracle(ServiceSim<?> test, Setting setting, List<ClientId> clients, int setUpSize) {
+        this.test = test;
+        this.setting = setting;
+        this.clients = clients;
+        this.setUpSize = setUpSize;
+        this.text = test.text();
+        this.transcript = new Transcript(text);
+    }
+
+    Check reportingTo(Violations violations) {
+        findings = violations;
+        return this;
+    }
+
+    /** How many operations of the set-up have been executed; all of them after a violation. */
+    int setUpCount() {
+        return hasFailed ? setUpSize : setUpCount;
+    }
+
+    private ReplicaHost host() {
+        return requireNonNull(host, "expected a batch first");
+    }
+
+    private ReplicaHost newHost(HostRules rules) {
+        EnvelopeCheck signed = new EnvelopeCheck(setting.genesis().groupId(), setting.signatures());
+        EnvelopeReader reader =
+                bytes -> lateReadings.containsKey(bytes) ? Decoded.valid(lateReadings.get(bytes)) : signed.check(bytes);
+        return test.isUpgraded()
+                ? ReplicaHost.upgradable(setting.genesis(), reader, test.mounts(), rules, setting.signatures())
+                : new ReplicaHost(setting.genesis(), reader, test.mounts(), rules, setting.signatures());
+    }
+
+    /** The oracle as it was after a batch. */
+    private ReplicaHost hostAt(long sequence) {
+        if (sequence == host().sequence()) {
+            return host();
+        }
+        ReplicaHost earlier = newHost(host().rules());
+        try {
+            earlier.restore(requireNonNull(
+                    sequence == 0
+                            ? firstState
+                            : requireNonNull(outcomes.get(sequence)).state()));
+        } catch (MalformedStateException e) {
+            throw new IllegalStateException("the services cannot restore their own state: " + e.getMessage(), e);
+        }
+        earlier.archive().keepIn(host().archive().store());
+        return earlier;
+    }
+
+    @Override
+    public void executed(Executed event) {
+        if (host == null) {
+            host = newHost(event.host().rules());
+            firstState = host.snapshot();
+        }
+        atMicros = event.atMicros();
+        if (event.sequence() > host().sequence()) {
+            pending.putIfAbsent(event.sequence(), event.envelopes());
+        }
+        while (!hasFailed && pending.containsKey(host().sequence() + 1)) {
+            apply(requireNonNull(pending.remove(host().sequence() + 1)))
+                    .ifPresent(execution -> outcomes.put(
+                            execution.sequence(), new Outcome(execution, host().stateRoots(), host().snapshot())));
+        }
+        Outcome expected = outcomes.get(event.sequence());
+        if (!hasFailed && expected != null) {
+            compare(event, expected);
+        }
+    }
+
+    private Optional<Execution> apply(List<ByteString> envelopes) {
+        try {
+            return Optional.of(host().apply(new DecidedBatch(host().sequence() + 1, envelopes), this::afterOperation));
+        } catch (UnfitServicesException unfit) {
+            hasFailed = true;
+            findings.add(Violation.ofUnfitRelease(atMicros, Violation.NOWHERE, host().sequence(), unfit.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void afterOperation(OperationId id, RequestedOperation operation, Reply reply) {
+        sequences.put(id, host().sequence());
+        Supplier<String> step;
+        if (operation.service() != HostCommands.TAG) {
+            transcript.add(host().sequence(), id, operation, reply);
+            step = () -> text.operation(operation) + " of " + text.client(id.client());
+        } else if (host().agreedTimeMicros() != timeMicros) {
+            timeMicros = host().agreedTimeMicros();
+            step = noteFiredTimers();
+        } else {
+            noteOrderedRead(operation, reply);
+            return;
+        }
+        timers = pendingTimers();
+        checkExceptions(step, operation.service() != HostCommands.TAG);
+        if (id.client().equals(ServiceWorkload.OPERATOR.id()) && setUpCount < setUpSize && host().hasServices()) {
+            setUpCount++;
+            if (!reply.effective()) {
+                fail(
+                        "I21",
+                        "the set-up " + text.operation(operation) + " is " + text.answer(operation, reply),
+                        List.of());
+            }
+        }
+        if (setUpCount == setUpSize && host().hasServices()) {
+            check(test::checkAlways, () -> "after " + step.get());
+        }
+    }
+
+    private Supplier<String> noteFiredTimers() {
+        List<StateEntry> fired = new ArrayList<>(timers);
+        fired.removeAll(pendingTimers());
+        String time = RecordText.seconds(timeMicros);
+        fired.forEach(timer ->
+                transcript.add(host().sequence(), () -> "at " + time + ": the timer " + text.show(timer.value())));
+        return () -> "the clock reading of " + time;
+    }
+
+    private List<StateEntry> pendingTimers() {
+        return host().servicesInForce().values().stream()
+                .flatMap(service -> Services.timers(service).stream())
+                .toList();
+    }
+
+    private void noteOrderedRead(RequestedOperation operation, Reply reply) {
+        try {
+            HostCommand command = HostCommand.parseFrom(operation.payload());
+            if (command.hasRead()) {
+                RequestedOperation query = new RequestedOperation(
+                        command.getRead().getService(), command.getRead().getQuery());
+                orderedAnswers.put(new OrderedAnswer(query, reply), host().sequence());
+                checkExceptions(() -> text.operation(query), /* isRequest= */ true);
+            }
+        } catch (InvalidProtocolBufferException e) {
+            // A Byzantine client has sent junk, which the host has refused.
+        }
+    }
+
+    private void checkExceptions(Supplier<String> step, boolean isRequest) {
+        checkExceptions(host(), step, isRequest);
+    }
+
+    private void checkExceptions(ReplicaHost source, Supplier<String> step, boolean isRequest) {
+        for (ServiceFailure failure : source.takeFailures()) {
+            if (!test.expects(failure.thrown())) {
+                String during = isRequest ? step.get() : failure.during();
+                fail(
+                        "I17",
+                        failure.service() + " threw " + failure.thrown() + " in " + during,
+                        ServiceExceptions.stack(failure.thrown()));
+            }
+        }
+    }
+
+    @SuppressWarnings("IllegalCatch") // A test's own check may throw anything.
+    private void check(Consumer<ServiceView> check, Supplier<String> when) {
+        try {
+            if (!hasFailed) {
+                check.accept(this);
+            }
+        } catch (RuntimeException | AssertionError wrong) {
+            String message = wrong instanceof AssertionError && wrong.getMessage() != null
+                    ? wrong.getMessage()
+                    : wrong.toString();
+            List<String> details = new ArrayList<>(ServiceExceptions.stack(wrong));
+            details.addAll(transcript.state(host()));
+            fail("I21", when.get() + ": " + message, details);
+        }
+    }
+
+    private void compare(Executed event, Outcome expected) {
+        Optional<String> answer = transcript.firstDifference(expected.execution(), event.execution());
+        SortedMap<String, Digest> roots = event.host().stateRoots();
+        if (answer.isEmpty() && roots.equals(expected.roots())) {
+            return;
+        }
+        List<String> details = transcript.difference(hostAt(event.sequence()), event.host(), event.seat());
+        details.add(ADVICE + (test.isUpgraded() ? " It must mark every change with its version." : ""));
+        String what = answer.orElseGet(() -> "its state of "
+                + String.join(
+                        ", ",
+                        Maps.difference(roots, expected.roots())
+                                .entriesDiffering()
+                                .keySet())
+                + " differs from that of the service alone");
+        fail(new Violation(answer.isPresent() ? "I6" : "I1", atMicros, event.seat(), event.sequence(), what, details));
+    }
+
+    @Override
+    public void answered(Answered event) {
+        long sequence = sequences.getOrDefault(event.operation(event.replies().size() - 1), 0L);
+        acknowledged.put(
+                event.atMicros(), Math.max(sequence, acknowledged.lastEntry().getValue()));
+    }
+
+    /** A read must have the oracle's answer after some batch, from the last one that was acknowledged when it began. */
+    @Override
+    public void read(Read event) {
+        if (host == null || hasFailed || !pending.isEmpty()) {
+            return;
+        }
+        atMicros = event.answeredMicros();
+        RequestedOperation query = event.operation();
+        long oldest = acknowledged.lowerEntry(event.askedMicros()).getValue();
+        if (orderedAnswers.getOrDefault(new OrderedAnswer(query, event.reply()), -1L) >= oldest) {
+            return;
+        }
+        Reply newest = null;
+        for (long sequence = host().sequence(); sequence >= oldest; sequence--) {
+            ReplicaHost then = hostAt(sequence);
+            Reply reply = then.read(query.service(), query.payload());
+            checkExceptions(then, () -> text.operation(query), /* isRequest= */ true);
+            if (reply.equals(event.reply())) {
+                return;
+            }
+            newest = newest == null ? reply : newest;
+        }
+        String what = "the read " + text.operation(query) + " is answered with " + text.answer(query, event.reply())
+                + ", but by the service alone with " + text.answer(query, requireNonNull(newest));
+        fail(new Violation("I6", atMicros, event.node(), host().sequence(), what, List.of(ADVICE)));
+    }
+
+    @Override
+    public void ended(Ending event) {
+        if (host == null || hasFailed || !event.unanswered().isEmpty() || !host().hasServices()) {
+            return;
+        }
+        atMicros = event.atMicros();
+        long idleUntil = LongMath.saturatedAdd(timeMicros, test.idleMicros());
+        for (int readings = 0; readings < READINGS_MAX && !hasFailed; readings++) {
+            List<Long> due = new ArrayList<>();
+            timers.forEach(timer -> due.add(((TimerId) timer.key().orElseThrow()).dueMicros()));
+            if (idleUntil > timeMicros) {
+                due.add(idleUntil);
+            }
+            due.removeIf(micros -> micros == Long.MAX_VALUE); // It stands for "never".
+            due.sort(null);
+            if (due.isEmpty()) {
+                break;
+            }
+            advanceTo(Math.max(timeMicros + 1, due.get(readings < SINGLE_READINGS_MAX ? 0 : due.size() - 1)));
+        }
+        check(test::checkAtEnd, () -> "at the end, when all timers were due");
+    }
+
+    private void advanceTo(long micros) {
+        List<RequestedOperation> reading =
+                List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(micros)));
+        lateReadings.clear();
+        for (int seat : host().configuration().voters()) {
+            ClientId key = host().configuration().holder(seat).orElseThrow().key();
+            long number = host().firstFreeOperation(key);
+            ByteString bytes = ByteString.copyFromUtf8("reading " + number + " of replica " + seat);
+            lateReadings.put(
+                    bytes, new Envelope(bytes, Digest.of(bytes), new ClientInstance(key, 0), number, number, reading));
+        }
+        var unused = apply(List.copyOf(lateReadings.keySet()));
+    }
+
+    private void fail(String invariant, String what, List<String> details) {
+        fail(new Violation(invariant, atMicros, Violation.NOWHERE, host().sequence(), what, details));
+    }
+
+    private void fail(Violation found) {
+        if (!hasFailed) {
+            hasFailed = true;
+            List<String> details = ImmutableList.<String>builder()
+                    .addAll(found.details())
+                    .addAll(transcript.stepsUpTo(found.sequence()))
+                    .build();
+            String what = text.withClientNames(found.what());
+            findings.add(new Violation(found.invariant(), atMicros, found.node(), found.sequence(), what, details));
+        }
+    }
+
+    @Override
+    public <T> T service(Class<T> type) {
+        return host().service(type);
+    }
+
+    @Override
+    public <R> R ask(Query<R> query) {
+        Reply reply = host().read(NamedRequest.TAG, NamedRequest.payloadOf(query));
+        checkExceptions(() -> text.show(query), /* isRequest= */ true);
+        var unusedButUnmetered = host().service(Object.class); // The check may go on to read maps directly.
+        return NamedRequest.answer(query, reply).orThrow();
+    }
+
+    @Override
+    public List<ClientId> clients() {
+        return clients;
+    }
+
+    @Override
+    public long nowMicros() {
+        return timeMicros;
+    }
+}

@@ -1,0 +1,205 @@
+package org.kingcobra.sim.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableList;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.sim.check.ServiceExceptions;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+
+/**
+ * The simulation test of a typed service (docs/how-to/test-a-service.md). {@code Sim.service} returns one.
+ *
+ * <p>One more instance of the services executes the group's commands alone and in order. Each replica must have its answers,
+ * events and state, and each read one of its answers. The checks of {@link #always} and {@link #atEnd} look at this instance.
+ *
+ * <p>A request is a {@link org.kingcobra.bft.Command}, a {@link org.kingcobra.bft.Query}, a generated protobuf message, or a
+ * {@link RequestedOperation} for a service that brings its own bytes.
+ *
+ * @param <S> the class of the service
+ */
+public final class ServiceSim<S> {
+    private final Class<S> type;
+    private final Mount mount;
+    private final Function<Draw, ?> generator;
+    private final List<Mount> others = new ArrayList<>();
+    private final List<Function<List<ClientId>, List<?>>> setUp = new ArrayList<>();
+    private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
+    private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
+    private final List<Class<? extends Throwable>> expected = new ArrayList<>();
+    private Optional<Mount> earlier = Optional.empty();
+    private long idleMicros;
+    private @Nullable RecordText text;
+
+    private ServiceSim(Class<S> type, Mount mount, Function<Draw, ?> generator) {
+        this.type = type;
+        this.mount = mount;
+        this.generator = generator;
+    }
+
+    /** For a test without JUnit, which passes {@link #workload()} to the simulation. The generator returns a request. */
+    @SuppressWarnings("unchecked") // It is the class of an S.
+    public static <S> ServiceSim<S> of(Function<Definition, S> factory, Function<Draw, ?> generator) {
+        Mount mount = Services.mount(factory);
+        return new ServiceSim<>((Class<S>) Services.implementationClass(mount), mount, generator);
+    }
+
+    /** As {@link #of(Function, Function)}, for a service that has its own name, tag or configuration. */
+    public static <S> ServiceSim<S> of(Class<S> type, Mount mount, Function<Draw, ?> generator) {
+        Class<?> mounted = Services.implementationClass(mount);
+        checkArgument(
+                type.isAssignableFrom(mounted),
+                "expected a mount of %s, got one of %s",
+                type.getName(),
+                mounted.getName());
+        return new ServiceSim<>(type, mount, generator);
+    }
+
+    /** The client that sends the set-up. It is the same in every schedule, so a service can have it as its mint or owner. */
+    public static Identity operator() {
+        return ServiceWorkload.OPERATOR;
+    }
+
+    /** A client by its number, from 0. It is the same in every schedule that has so many clients. */
+    public static Identity client(int number) {
+        return ServiceWorkload.client(number);
+    }
+
+    /** Mounts further services, such as the ledger. */
+    public ServiceSim<S> with(Mount... mounts) {
+        others.addAll(List.of(mounts));
+        text = null;
+        return this;
+    }
+
+    /** The {@link #operator()} sends these requests in order, before any other client starts. A refusal fails the test. */
+    public ServiceSim<S> setUp(Object... requests) {
+        List<Object> copy = List.of(requests);
+        setUp.add(clients -> copy);
+        return this;
+    }
+
+    /** As {@link #setUp}, with one request for each client of the schedule. The operator sends them too. */
+    public ServiceSim<S> setUpEachClient(Function<ClientId, ?> request) {
+        setUp.add(clients -> clients.stream().map(request).toList());
+        return this;
+    }
+
+    /**
+     * Each schedule begins with this earlier release, under the service's name. An operator then upgrades one replica after
+     * another, and rolls some back for a while. Clients send the new requests from the first moment.
+     */
+    public ServiceSim<S> upgradingFrom(Function<Definition, ?> factory) {
+        earlier = Optional.of(
+                Services.mount(mount.tag(), mount.name(), factory).withConfiguration(mount.configuration()));
+        return this;
+    }
+
+    /** This must hold after the set-up, and then after every command and every clock reading. It throws if it does not. */
+    public ServiceSim<S> always(Consumer<? super S> check) {
+        return always((service, view) -> check.accept(service));
+    }
+
+    /** As {@link #always(Consumer)}, with a view of all services. */
+    public ServiceSim<S> always(BiConsumer<? super S, ServiceView> check) {
+        always.add(check);
+        return this;
+    }
+
+    /** This must hold when all clients have finished and all timers were due. It throws if it does not. */
+    public ServiceSim<S> atEnd(Consumer<? super S> check) {
+        return atEnd((service, view) -> check.accept(service));
+    }
+
+    /** As {@link #atEnd(Consumer)}, with a view of all services. */
+    public ServiceSim<S> atEnd(BiConsumer<? super S, ServiceView> check) {
+        atEnd.add(check);
+        return this;
+    }
+
+    /** This much agreed time passes after the last command, for leases and other deadlines that are no timers. */
+    public ServiceSim<S> idleAtEnd(Duration duration) {
+        checkArgument(!duration.isNegative(), "expected a duration of at least 0, got %s", duration);
+        idleMicros = TimeUnit.MICROSECONDS.convert(duration);
+        return this;
+    }
+
+    /** An exception of this class in a service does not fail the test. */
+    public ServiceSim<S> expectingException(Class<? extends Throwable> exception) {
+        expected.add(exception);
+        return this;
+    }
+
+    /** What the simulation runs. Later calls of the other methods change it too. */
+    public Workload workload() {
+        return new ServiceWorkload(this, Size.USUAL);
+    }
+
+    Mount mount() {
+        return mount;
+    }
+
+    List<Mount> mounts() {
+        return ImmutableList.<Mount>builder().add(mount).addAll(others).build();
+    }
+
+    boolean isUpgraded() {
+        return earlier.isPresent();
+    }
+
+    List<Mount> earlierMounts() {
+        return ImmutableList.<Mount>builder()
+                .add(earlier.orElse(mount))
+                .addAll(others)
+                .build();
+    }
+
+    Object generate(Draw draw) {
+        return generator.apply(draw);
+    }
+
+    List<RequestedOperation> setUpOperations(List<ClientId> clients) {
+        return setUp.stream()
+                .flatMap(step -> step.apply(clients).stream())
+                .map(ServiceWorkload::operationOf)
+                .toList();
+    }
+
+    void checkAlways(ServiceView view) {
+        always.forEach(check -> check.accept(view.service(type), view));
+    }
+
+    void checkAtEnd(ServiceView view) {
+        atEnd.forEach(check -> check.accept(view.service(type), view));
+    }
+
+    long idleMicros() {
+        return idleMicros;
+    }
+
+    boolean expects(Throwable thrown) {
+        return expected.stream().anyMatch(each -> ServiceExceptions.isOf(each, thrown));
+    }
+
+    RecordText text() {
+        if (text == null) {
+            text = new RecordText(mounts());
+        }
+        return text;
+    }
+}

@@ -1,0 +1,153 @@
+package org.kingcobra.sim.service;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Services;
+
+/** What the oracle has executed, and the lines of a report that show it as records. Texts are made only for a report. */
+final class Transcript {
+    private static final int STEPS_SHOWN = 10;
+    private static final int ENTRIES_SHOWN = 10;
+    private static final String INDENT = "    ";
+
+    private record Step(long sequence, Supplier<String> text) {}
+
+    private final RecordText text;
+    private final List<Step> steps = new ArrayList<>();
+    private final Map<OperationId, RequestedOperation> operations = new TreeMap<>();
+
+    Transcript(RecordText text) {
+        this.text = text;
+    }
+
+    void add(long sequence, OperationId id, RequestedOperation operation, Reply reply) {
+        operations.put(id, operation);
+        add(
+                sequence,
+                () -> text.client(id.client()) + ": " + text.operation(operation) + " -> "
+                        + text.answer(operation, reply));
+    }
+
+    void add(long sequence, Supplier<String> step) {
+        steps.add(new Step(sequence, step));
+    }
+
+    /** The last commands and timers up to a batch. */
+    List<String> stepsUpTo(long sequence) {
+        List<Step> all =
+                steps.stream().filter(step -> step.sequence() <= sequence).toList();
+        int from = Math.max(0, all.size() - STEPS_SHOWN);
+        List<String> lines = new ArrayList<>();
+        if (!all.isEmpty()) {
+            lines.add("executed alone and in order"
+                    + (from == 0 ? ":" : " (the last " + STEPS_SHOWN + " of " + all.size() + "):"));
+        }
+        all.subList(from, all.size())
+                .forEach(step -> lines.add(INDENT + step.text().get()));
+        return lines;
+    }
+
+    List<String> state(ReplicaHost host) {
+        return section("state:", entries(host));
+    }
+
+    /** The entries that only one of two states has. */
+    List<String> difference(ReplicaHost alone, ReplicaHost replica, int seat) {
+        Set<String> expected = entries(alone);
+        Set<String> actual = entries(replica);
+        List<String> lines = section("only replica " + seat + " has:", Sets.difference(actual, expected));
+        lines.addAll(section("only the service alone has:", Sets.difference(expected, actual)));
+        return lines;
+    }
+
+    private Set<String> entries(ReplicaHost host) {
+        Set<String> entries = new LinkedHashSet<>();
+        host.servicesInForce()
+                .forEach((name, service) ->
+                        Services.entries(service).forEach(entry -> entries.add(text.entry(name, entry))));
+        return entries;
+    }
+
+    private static List<String> section(String title, Set<String> entries) {
+        List<String> lines = new ArrayList<>();
+        if (!entries.isEmpty()) {
+            lines.add(title);
+        }
+        entries.stream().limit(ENTRIES_SHOWN).forEach(entry -> lines.add(INDENT + entry));
+        if (entries.size() > ENTRIES_SHOWN) {
+            lines.add(INDENT + "and " + (entries.size() - ENTRIES_SHOWN) + " more");
+        }
+        return lines;
+    }
+
+    /** The first answer or event in which a replica's execution of a batch differs from the oracle's. */
+    Optional<String> firstDifference(Execution alone, Execution replica) {
+        if (alone.tree().root().equals(replica.tree().root())) {
+            return Optional.empty();
+        }
+        List<Leaf> expected = Lists.transform(alone.leaves(), answer -> parse(answer.leaf()));
+        List<Leaf> actual = Lists.transform(replica.leaves(), answer -> parse(answer.leaf()));
+        for (int i = 0; i < Math.max(expected.size(), actual.size()); i++) {
+            Leaf right = i < expected.size() ? expected.get(i) : Leaf.getDefaultInstance();
+            Leaf given = i < actual.size() ? actual.get(i) : Leaf.getDefaultInstance();
+            if (!right.equals(given)) {
+                return right.hasReply() || given.hasReply()
+                        ? firstDifference(right.getReply(), given.getReply())
+                        : Optional.of("it publishes " + event(given) + ", but the service alone " + event(right));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> firstDifference(EnvelopeReply expected, EnvelopeReply actual) {
+        for (int i = 0; i < Math.min(expected.getResultsCount(), actual.getResultsCount()); i++) {
+            OperationId id = new OperationId(
+                    new ClientId(expected.getClient()), expected.getInstance(), expected.getFirstOperation() + i);
+            RequestedOperation operation = operations.get(id);
+            if (operation != null && !expected.getResults(i).equals(actual.getResults(i))) {
+                return Optional.of(text.operation(operation) + " of " + text.client(id.client()) + " is answered with "
+                        + text.answer(operation, reply(actual.getResults(i))) + ", but by the service alone with "
+                        + text.answer(operation, reply(expected.getResults(i))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private String event(Leaf leaf) {
+        String topic = leaf.getEvent().getTopic();
+        return leaf.hasEvent()
+                ? text.event(topic, leaf.getEvent().getPayload()).orElse("an event " + topic)
+                : "nothing";
+    }
+
+    private static Reply reply(OperationResult result) {
+        return new Reply(result.getEffective(), result.getStatus(), result.getResult());
+    }
+
+    private static Leaf parse(ByteString leaf) {
+        try {
+            return Leaf.parseFrom(leaf);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package org.kingcobra.sim.workload;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+
+/** Shows a workload's operations, answers and events on the page of a run. Each text is one line. */
+public interface OperationText {
+    String operation(RequestedOperation operation);
+
+    String answer(RequestedOperation operation, Reply reply);
+
+    /** Empty for an event of an unknown type. */
+    Optional<String> event(String topic, ByteString payload);
+}

@@ -1,0 +1,285 @@
+package org.kingcobra.sim.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.sim.Mark;
+import org.kingcobra.sim.junit.SimRuns.ReportPage;
+import org.kingcobra.sim.service.Draw;
+import org.kingcobra.sim.service.ServiceSim;
+
+/** Simulation tests of good and of broken typed services. */
+class ServiceSimTest {
+    record Grant(ClientId to, long coins) implements Command<Long> {}
+
+    record Pay(long coins) implements Command<Long> {}
+
+    record Total() implements Query<Long> {}
+
+    record Rent(Duration time) implements Command<Locker> {}
+
+    record Leave(long locker) implements Command<Long> {}
+
+    record Rented() implements Query<Long> {}
+
+    record Count() implements Command<Long> {}
+
+    record Locker(long id, ClientId tenant) {}
+
+    record Lapsed(long locker) {}
+
+    enum Refusal {
+        NOT_THE_MINT,
+        NO_COINS,
+        NO_LOCKER
+    }
+
+    static final class Bank {
+        Bank(Definition service) {
+            ServiceMap<ClientId, Long> coins = service.map("coins", ClientId.class, Long.class);
+            service.command(Grant.class, (grant, call) -> {
+                call.require(call.client().equals(ServiceSim.operator().id()), Refusal.NOT_THE_MINT);
+                return coins.update(grant.to(), 0L, old -> old + grant.coins());
+            });
+            service.command(Pay.class, (pay, call) -> {
+                call.require(coins.getOrDefault(call.client(), 0L) >= pay.coins(), Refusal.NO_COINS);
+                return coins.update(call.client(), 0L, old -> old - pay.coins());
+            });
+            service.query(Total.class, total -> coins.values().reduce(0L, Long::sum));
+        }
+    }
+
+    static final class Lockers {
+        final ServiceMap<Long, Locker> rented;
+        final ServiceCell<Long> income;
+
+        Lockers(Definition service) {
+            rented = service.map("rented", Long.class, Locker.class);
+            income = service.cell("income", Long.class, 0L);
+            service.command(Rent.class, (rent, call) -> {
+                Locker locker = new Locker(call.nextId(), call.client());
+                rented.put(locker.id(), locker);
+                income.update(old -> old + 1);
+                call.call(new Pay(1));
+                call.after(rent.time(), new Lapsed(locker.id()));
+                return locker;
+            });
+            service.command(
+                    Leave.class,
+                    (leave, call) -> rented.remove(rented.require(leave.locker(), Refusal.NO_LOCKER)
+                                    .id())
+                            .orElseThrow()
+                            .id());
+            service.query(Rented.class, query -> (long) rented.size());
+            service.timer(Lapsed.class, (lapsed, call) -> {
+                if (rented.remove(lapsed.locker()).isPresent()) {
+                    call.publish(lapsed);
+                }
+            });
+        }
+    }
+
+    private static final int COINS = 7;
+    private static final Rent FOR_A_YEAR = new Rent(Duration.ofDays(365));
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void writePagesThere() {
+        System.setProperty(ReportPage.FOLDER_PROPERTY, folder.toString());
+    }
+
+    @AfterEach
+    void writePagesWhereBuildsDo() {
+        System.clearProperty(ReportPage.FOLDER_PROPERTY);
+    }
+
+    private static ServiceSim<Lockers> lockers(Sim sim, Consumer<Definition> more, Function<Draw, ?> generator) {
+        Function<Definition, Lockers> factory = service -> {
+            more.accept(service);
+            return new Lockers(service);
+        };
+        return sim.service(factory, generator)
+                .with(Services.mount(Bank::new))
+                .setUpEachClient(client -> new Grant(client, COINS));
+    }
+
+    private static ServiceSim<Lockers> lockers(Sim sim, Function<Draw, ?> generator) {
+        return lockers(sim, service -> {}, generator);
+    }
+
+    @Tag("full")
+    @SimTest(schedules = 15)
+    void twoServicesKeepTheirCommonInvariantUnderFaultsAndAnUpgrade(Sim sim) {
+        lockers(sim, service -> service.since(2).command(Count.class, (count, call) -> call.nextId()), Draw::anyRequest)
+                .upgradingFrom(Lockers::new)
+                .always((lockers, all) ->
+                        assertEquals((long) COINS * all.clients().size(), lockers.income.get() + all.ask(new Total())))
+                .atEnd(lockers -> assertEquals(0, lockers.rented.size()));
+        sim.mustReach(Mark.VERSION_SWITCHED, Mark.TIME_AGREED);
+    }
+
+    @Test
+    void aFailedCheckShowsTheCommandsAndTheStateAsRecords() throws IOException {
+        Sim sim = small();
+        lockers(sim, random -> FOR_A_YEAR).always(lockers -> assertTrue(lockers.rented.size() < 2, "too many"));
+
+        String report = failure(sim);
+
+        assertHas(report, "violates I21", "after Rent[time=PT8760H] of client 0: too many", "ServiceSimTest.java:");
+        assertHas(report, "the operator: Grant[to=client 0, coins=7] -> 7");
+        assertHas(report, "client 0: Rent[time=PT8760H] -> Locker[id=2, tenant=client 0]");
+        assertHas(
+                report,
+                "lockers rented[2] = Locker[id=2, tenant=client 0]",
+                "lockers income = 2",
+                " s: Lapsed[locker=1]");
+        assertHas(
+                Files.readString(folder.resolve("page.html")),
+                "id=\"violation\" tabindex=\"-1\" autofocus",
+                "<span>Rent[time=PT8760H] -&gt; Locker[id=1, tenant=client 0]</span>");
+    }
+
+    @Test
+    void theCheckAtTheEndRunsAfterAllTimersWereDue() {
+        Sim sim = small();
+        AtomicLong income = new AtomicLong();
+        lockers(sim, random -> FOR_A_YEAR).idleAtEnd(Duration.ofDays(1_000)).atEnd((lockers, all) -> {
+            assertEquals(0, lockers.rented.size());
+            assertTrue(all.nowMicros() >= Duration.ofDays(1_000).toMillis() * 1_000);
+            income.set(lockers.income.get());
+        });
+
+        run(sim);
+
+        assertEquals(COINS, income.get());
+    }
+
+    @Test
+    void aPeriodicTimerDoesNotKeepALaterOneFromFiring() {
+        record Tick() {}
+        Sim sim = small();
+        Consumer<Definition> ticking = service -> {
+            service.command(
+                    Count.class,
+                    (count, call) -> call.after(Duration.ZERO, new Tick()).number());
+            service.timer(Tick.class, (tick, call) -> call.after(Duration.ofSeconds(1), tick));
+        };
+        lockers(sim, ticking, random -> FOR_A_YEAR).setUp(new Count()).atEnd(lockers -> {
+            throw new IllegalStateException(lockers.rented.size() + " are rented");
+        });
+
+        assertHas(failure(sim), "at the end, when all timers were due: java.lang.IllegalStateException: 0 are rented");
+    }
+
+    @Test
+    void anExceptionInAListenerFailsWithClassMessageAndStackUnlessItIsExpected() {
+        Consumer<Definition> listening = service -> service.on(Lapsed.class, (lapsed, call) -> {
+            throw new ArithmeticException("no refund");
+        });
+        Sim sim = small();
+        lockers(sim, listening, random -> FOR_A_YEAR);
+
+        assertHas(
+                failure(sim),
+                "violates I17",
+                "lockers threw java.lang.ArithmeticException: no refund in the timer Lapsed[locker=1]",
+                "    at org.kingcobra.sim.junit.ServiceSimTest.lambda$");
+        run(sim.expectingException(ArithmeticException.class));
+    }
+
+    @Test
+    void aQueryGoesAsAReadAndMustHaveTheAnswerOfTheServiceAlone() {
+        record Visits() implements Query<Long> {}
+        Sim sim = small();
+        Consumer<Definition> answering = service -> {
+            long[] plainField = {0};
+            service.query(Visits.class, query -> plainField[0]++);
+        };
+        // Only the oracle is asked by a check, so only its count is off.
+        lockers(sim, answering, random -> new Visits()).always((lockers, all) -> all.ask(new Visits()));
+
+        assertHas(failure(sim), "violates I6", "the read Visits[] is answered with 0, but by the service alone with ");
+    }
+
+    @Test
+    void aGeneratorKnowsItsClientAndItsEarlierAnswers() {
+        Set<String> drawn = new TreeSet<>();
+        Sim sim = new Sim().noFaults().clients(2, 40);
+        lockers(sim, random -> {
+            Optional<Locker> own = random.earlier(Locker.class);
+            own.ifPresent(locker -> assertEquals(random.client(), locker.tenant()));
+            own.ifPresent(locker -> drawn.add("locker of " + random.clientNumber()));
+            random.earlier(Long.class).ifPresent(answer -> drawn.add("read of " + random.clientNumber()));
+            return random.number() % 3 == 0 ? FOR_A_YEAR : new Rented();
+        });
+
+        run(sim);
+
+        assertEquals(Set.of("locker of 0", "locker of 1", "read of 0", "read of 1"), drawn);
+    }
+
+    @Test
+    void aRefusedSetUpFailsTheTest() {
+        Sim sim = small();
+        lockers(sim, random -> FOR_A_YEAR).setUp(new Pay(3));
+
+        assertHas(failure(sim), "the set-up Pay[coins=3] is refused as NO_COINS");
+    }
+
+    @Test
+    void aReleaseThatRefusesToRunIsReportedWithItsRecord() {
+        Sim sim = small();
+        lockers(sim, service -> service.command(Count.class, (count, call) -> 1L), random -> FOR_A_YEAR)
+                .upgradingFrom(Lockers::new);
+
+        String report = failure(sim);
+
+        assertHas(report, "violates I23", "adds Count (declare it after service.since(2))");
+        assertFalse(report.contains("own bug"), report);
+    }
+
+    private static Sim small() {
+        return new Sim().noFaults().clients(1, 10);
+    }
+
+    private static void run(Sim sim) {
+        new SimRuns(sim, List.of(), new Settings(1), new ReportPage("page"), 0).run();
+    }
+
+    private static String failure(Sim sim) {
+        return String.valueOf(assertThrows(AssertionError.class, () -> run(sim)).getMessage());
+    }
+
+    private static void assertHas(String text, String... parts) {
+        for (String part : parts) {
+            assertTrue(text.contains(part), () -> "expected '" + part + "' in " + text);
+        }
+    }
+}
