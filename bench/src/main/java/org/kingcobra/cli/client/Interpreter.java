@@ -27,8 +27,8 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.idempotency.IdempotencyStatus;
+import org.kingcobra.bft.idempotency.IdempotencyService.PermitIds;
+import org.kingcobra.bft.idempotency.IdempotencyService.RevokeIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.cli.SafeText;
@@ -131,10 +131,8 @@ final class Interpreter {
             case DESCRIBE -> Plan.answered(typed.describe(words));
             case EXECUTE -> new Plan(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(words.get(0)), "");
             case READ -> Plan.answered(result(verb, done(client.read(words.get(0)))));
-            case PERMIT_IDS ->
-                administer(IdempotencyService.permit(names.key(words.get(0))), "permitted=" + words.get(0));
-            case REVOKE_IDS ->
-                administer(IdempotencyService.revoke(names.key(words.get(0))), "revoked=" + words.get(0));
+            case PERMIT_IDS -> permitIds(words.get(0));
+            case REVOKE_IDS -> revokeIds(words.get(0));
         };
     }
 
@@ -312,13 +310,17 @@ final class Interpreter {
         return new Plan(complaint, "accused=" + names.name(request.provider()));
     }
 
-    private Plan administer(ByteString command, String text) {
-        Reply reply;
-        do {
-            reply = client.execute(IdempotencyService.TAG, command);
-        } while (reply.effective() && reply.is(IdempotencyStatus.HISTORY_PARTLY_DELETED));
-        done(reply);
-        return Plan.answered(text);
+    private Plan permitIds(String name) {
+        var unused = value(client.submit(new PermitIds(names.key(name))));
+        return Plan.answered("permitted=" + name);
+    }
+
+    private Plan revokeIds(String name) {
+        boolean isDeleted = false;
+        while (!isDeleted) {
+            isDeleted = value(client.submit(new RevokeIds(names.key(name))));
+        }
+        return Plan.answered("revoked=" + name);
     }
 
     private static TypeId type(List<String> words) {

@@ -17,9 +17,13 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyKey;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.SafeText;
@@ -124,21 +128,25 @@ final class TextClient {
         if (plan.payload().isEmpty()) {
             return new TextReply(Kind.OK, plan.text());
         }
-        Reply reply = key.isEmpty()
-                ? client.execute(plan.service(), plan.payload())
-                : client.execute(
-                        IdempotencyService.TAG, key.get().command(plan.service(), plan.payload(), plan.text()));
+        Reply reply;
+        if (key.isEmpty()) {
+            reply = client.execute(plan.service(), plan.payload());
+        } else {
+            ExecuteOnce attempt = new ExecuteOnce(key.get(), plan.text(), plan.service(), plan.payload());
+            Reply answer = client.execute(NamedRequest.TAG, NamedRequest.payloadOf(attempt));
+            Optional<Outcome> outcome = NamedRequest.answer(attempt, answer).value();
+            Optional<TextReply> settled = outcome.filter(Outcome::isRecorded)
+                    .map(recorded -> describe(verb, recorded))
+                    .or(() -> aboutTheId(answer));
+            if (settled.isPresent()) {
+                return settled.get();
+            }
+            reply = outcome.map(Outcome::reply).orElse(answer);
+        }
         if (tries > 1 && hasLostItsCoins(reply)) {
             return run(verb, arguments, key, tries - 1);
         }
-        if (key.isEmpty()) {
-            return describe(verb, plan.text(), reply);
-        }
-        return aboutTheId(verb, reply).orElseGet(() -> {
-            TextReply outcome = describe(verb, plan.text(), reply);
-            boolean isRecorded = reply.effective() && !reply.is(HostStatus.SERVICE_FAILED);
-            return isRecorded ? outcome : makeFinal(verb, key, outcome);
-        });
+        return makeFinal(verb, key, describe(verb, plan.text(), reply));
     }
 
     private static boolean hasLostItsCoins(Reply reply) {
@@ -155,19 +163,20 @@ final class TextClient {
         }
         String ascii = CharMatcher.ascii().negate().replaceFrom(refusal.toString(), '?');
         String note = Ascii.truncate(ascii, IdempotencyService.OUTCOME_BYTES_MAX, "...");
-        Reply reply = client.execute(IdempotencyService.TAG, key.get().refusal(note));
-        if (reply.isDone()) {
-            return TextReply.parse(note);
-        }
-        return aboutTheId(verb, reply)
+        RecordRefusal command = new RecordRefusal(key.get(), note, Reply.refused(HostStatus.REFUSED));
+        Reply reply = client.execute(NamedRequest.TAG, NamedRequest.payloadOf(command));
+        return NamedRequest.answer(command, reply)
+                .value()
+                .map(outcome -> describe(verb, outcome))
+                .or(() -> aboutTheId(reply))
                 .orElse(
-                        reply.is(HostStatus.UNKNOWN_SERVICE)
+                        reply.is(HostStatus.UNKNOWN_REQUEST)
                                 ? new TextReply(Kind.INVALID, "request ids need a group that mounts IdempotencyService")
                                 : new TextReply(
                                         Kind.UNKNOWN, "the outcome could not be recorded: " + reply.statusName()));
     }
 
-    private Optional<TextReply> aboutTheId(Verb verb, Reply reply) {
+    private static Optional<TextReply> aboutTheId(Reply reply) {
         if (reply.is(IdempotencyStatus.ID_TOO_OLD)) {
             return Optional.of(
                     new TextReply(Kind.FORGOTTEN, "ids of this age are forgotten: check whether it took effect"));
@@ -179,14 +188,19 @@ final class TextClient {
             return Optional.of(
                     new TextReply(Kind.INVALID, "this key may not use request ids: ask the authority for permit-ids"));
         }
-        return IdempotencyKey.Earlier.in(reply)
-                .map(earlier -> earlier.reply()
-                        .map(first -> (verb == Verb.CALL || verb == Verb.EXECUTE)
-                                        && first.isDone()
-                                        && earlier.isResultDropped()
-                                ? new TextReply(Kind.OK, "result-not-kept")
-                                : describe(verb, earlier.note(), first))
-                        .orElseGet(() -> TextReply.parse(earlier.note())));
+        return Optional.empty();
+    }
+
+    /** The note of a refusal is its whole line. The note of an executed command is the text of its plan. */
+    private TextReply describe(Verb verb, Outcome outcome) {
+        if (!outcome.reply().effective()) {
+            return TextReply.parse(outcome.note());
+        }
+        boolean lacksResult =
+                (verb == Verb.CALL || verb == Verb.EXECUTE) && outcome.reply().isDone() && outcome.isResultDropped();
+        return lacksResult
+                ? new TextReply(Kind.OK, "result-not-kept")
+                : describe(verb, outcome.note(), outcome.reply());
     }
 
     private TextReply describe(Verb verb, String planned, Reply reply) {

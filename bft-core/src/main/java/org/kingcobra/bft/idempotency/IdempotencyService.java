@@ -1,82 +1,144 @@
 package org.kingcobra.bft.idempotency;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.util.function.Function.identity;
 
+import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.BytesValue;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Context;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
-import org.kingcobra.bft.internal.wire.IdempotencyCommand;
-import org.kingcobra.bft.internal.wire.IdempotentRequest;
-import org.kingcobra.bft.internal.wire.OutcomeHistory;
-import org.kingcobra.bft.internal.wire.RecordedOutcome;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.schema.Namespace;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
 
 /**
- * Executes a command of a service below at most once for each request id, and remembers its outcome.
- * Operation numbers protect the retries of one client process. Request ids also protect those of its successors.
+ * Executes a command of another service at most once for each request id, and remembers its outcome.
+ * Operation numbers protect the retries of one instance. Request ids protect those of all instances of a key.
  * The command and its record are one atomic step, as in RIFL (Lee et al., SOSP 2015).
  *
  * <p>Ids belong to the signing key. Only keys that the authority permits have a history, so no stranger can shorten one.
- * {@link IdempotencyKey} builds the commands.
+ * Applications call {@link RequestIds}. The commands here are for gateways, which relay payloads.
  */
-public final class IdempotencyService implements Service {
+@Namespace(IdempotencyService.NAME)
+public final class IdempotencyService {
     public static final int TAG = 9;
     public static final String NAME = "idempotency";
     public static final int KEYS_MAX = 16;
-
     /** Ids that are remembered for each key: the newest. */
     public static final int IDS_PER_KEY = 16_384;
-
     /** Of a note, and of a note and a result together. A longer result is returned once and not kept. */
     public static final int OUTCOME_BYTES_MAX = 256;
 
-    private static final int COMMAND_STEPS = 512;
-    private static final int DELETIONS_PER_COMMAND = 4_096;
+    private static final int DELETIONS_PER_COMMAND = 2_048;
 
-    private final ClientId authority;
+    /** More than it costs to record an outcome and to answer with the largest result. */
+    private static final int RECORDING_STEPS_MAX = 1 << 17;
+
+    /**
+     * Executes a payload unless the id has an outcome. A refusal is not recorded: send {@link RecordRefusal} to make it final.
+     *
+     * @param note kept with the outcome
+     * @param service {@link org.kingcobra.bft.NamedRequest#TAG}, or a tag below {@link #TAG}
+     */
+    public record ExecuteOnce(IdempotencyKey key, String note, int service, ByteString payload)
+            implements Command<Outcome> {
+        public ExecuteOnce {
+            checkNote(note);
+        }
+    }
+
+    /** Records a refusal unless the id has an outcome. No later attempt takes effect. */
+    public record RecordRefusal(IdempotencyKey key, String note, Reply refusal) implements Command<Outcome> {
+        public RecordRefusal {
+            checkNote(note);
+        }
+    }
+
+    /** The authority lets a key use ids. It is safe to repeat. */
+    public record PermitIds(ClientId key) implements Command<Done> {}
+
+    /** The authority ends a permit, and deletes a part of the key's history. Repeat it until it answers true. */
+    public record RevokeIds(ClientId key) implements Command<Boolean> {}
+
+    /**
+     * The outcome of a request.
+     *
+     * @param operation the attempt that is answered, which may be a repeat
+     * @param isRecorded false for a refusal that a later attempt may overturn
+     * @param isResultDropped whether the reply lacks its result, because that was too long to keep
+     */
+    public record Outcome(
+            OperationId operation, String note, Reply reply, boolean isRecorded, boolean isResultDropped) {}
+
+    private record History(long recorded, long forgottenUntilMicros, boolean isRevoked) {}
+
+    private record Id(ClientId key, Digest ofText) {}
+
+    private record Recorded(Digest fingerprint, String note, Reply reply, boolean isResultDropped) {
+        static Recorded of(Digest fingerprint, Outcome outcome) {
+            Reply reply = outcome.reply();
+            boolean fits = Utf8.encodedLength(outcome.note()) + reply.result().size() <= OUTCOME_BYTES_MAX;
+            ByteString kept = fits ? ByteString.copyFrom(reply.result().asReadOnlyByteBuffer()) : ByteString.EMPTY;
+            return new Recorded(fingerprint, outcome.note(), new Reply(reply.effective(), reply.status(), kept), !fits);
+        }
+
+        Outcome answerTo(OperationId repeat) {
+            return new Outcome(repeat, note, reply, true, isResultDropped);
+        }
+    }
+
+    private record Position(ClientId key, long number) {}
+
+    private record Arrival(Digest ofText, long atMicros) {}
+
+    private final Definition service;
     private final int idsPerKey;
-    private final WorkMeter work;
-    private final ReplicatedMap<ClientId, OutcomeHistory> histories;
-
-    /** By the digest of key and id. */
-    private final ReplicatedMap<Digest, RecordedOutcome> outcomes;
-
-    /** A ring for each key: from the digest of key and place to a key of {@link #outcomes}. */
-    private final ReplicatedMap<Digest, Digest> rings;
-
+    private final ServiceMap<ClientId, History> histories;
+    private final ServiceMap<Id, Recorded> outcomes;
+    /** Each key's ids, oldest first. */
+    private final ServiceMap<Position, Arrival> arrivals;
     /** When a history was last deleted. A key that is permitted later may have been its owner. */
-    private final ReplicatedCell<Long> revokedMicros;
+    private final ServiceCell<Long> revokedMicros;
 
-    private IdempotencyService(StateSpace space, ClientId authority, List<ClientId> permitted, int idsPerKey) {
-        this.authority = authority;
+    /** It is false between two commands, and so no part of the state. */
+    private boolean isForwarding;
+
+    private IdempotencyService(Definition service, ClientId authority, List<ClientId> permitted, int idsPerKey) {
+        this.service = service;
         this.idsPerKey = idsPerKey;
-        work = space.work();
-        Codec<Digest> digests = Codec.message(
-                BytesValue.parser(), digest -> BytesValue.of(digest.bytes()), bytes -> new Digest(bytes.getValue()));
-        histories =
-                space.map("histories", Codec.CLIENT, Codec.message(OutcomeHistory.parser(), identity(), identity()));
-        outcomes = space.map("outcomes", digests, Codec.message(RecordedOutcome.parser(), identity(), identity()));
-        rings = space.map("rings", digests, digests);
-        revokedMicros = space.cell("revoked", Codec.LONG, 0L);
-        permitted.forEach(key -> histories.put(key, OutcomeHistory.getDefaultInstance()));
+        service.capacity(Long.MAX_VALUE); // The limits on keys and ids bound the state.
+        histories = service.map("histories", ClientId.class, History.class);
+        outcomes = service.map("outcomes", Id.class, Recorded.class);
+        arrivals = service.map("arrivals", Position.class, Arrival.class);
+        revokedMicros = service.cell("revoked", Long.class, 0L);
+        permitted.forEach(key -> histories.put(key, new History(0, 0, false)));
+
+        Definition outermost = service.guardedBy(call -> call.require(!isForwarding, IdempotencyStatus.NESTED_ID));
+        outermost.command(ExecuteOnce.class, (c, call) -> once(c.key(), call, () -> forward(c, call)));
+        outermost.command(
+                RecordRefusal.class,
+                (c, call) -> once(
+                        c.key(),
+                        call,
+                        () -> new Outcome(call.ordered().operation(), c.note(), c.refusal(), true, false)));
+        Definition ofAuthority = outermost.guardedBy(
+                call -> call.require(call.client().equals(authority), IdempotencyStatus.NOT_THE_ID_AUTHORITY));
+        ofAuthority.action(PermitIds.class, (c, call) -> permit(c.key(), call));
+        ofAuthority.command(RevokeIds.class, (c, call) -> revoke(c.key(), call));
     }
 
     /**
-     * Mounts the service above those with lower tags.
+     * Mounts the service. It reaches every typed service, and others with lower tags.
      *
      * @param permitted at most {@value #KEYS_MAX} keys that may use ids from the start
      */
@@ -90,145 +152,88 @@ public final class IdempotencyService implements Service {
         checkArgument(
                 idsPerKey >= 1 && idsPerKey <= IDS_PER_KEY, "expected 1 to %s ids, got %s", IDS_PER_KEY, idsPerKey);
         List<ClientId> keys = List.copyOf(permitted);
-        return new Mount(TAG, NAME, space -> new IdempotencyService(space, authority, keys, idsPerKey));
+        return Services.mount(TAG, NAME, service -> new IdempotencyService(service, authority, keys, idsPerKey));
     }
 
-    /** The authority's command that lets a key use ids. It is safe to repeat. */
-    public static ByteString permit(ClientId key) {
-        return IdempotencyCommand.newBuilder().setPermit(key.key()).build().toByteString();
+    private static void checkNote(String note) {
+        checkArgument(
+                Utf8.encodedLength(note) <= OUTCOME_BYTES_MAX,
+                "expected a note of at most %s bytes",
+                OUTCOME_BYTES_MAX);
     }
 
-    /** The authority's command that ends a permit and deletes the key's history. Repeat it until it is done. */
-    public static ByteString revoke(ClientId key) {
-        return IdempotencyCommand.newBuilder().setRevoke(key.key()).build().toByteString();
-    }
-
-    @Override
-    public Reply apply(Ordered command, Context context) {
-        work.spend(COMMAND_STEPS);
-        IdempotencyCommand decoded;
-        try {
-            decoded = IdempotencyCommand.parseFrom(command.payload());
-        } catch (InvalidProtocolBufferException e) {
-            return Reply.malformed("expected an IdempotencyCommand");
-        }
-        if (decoded.hasRequest()) {
-            return execute(decoded.getRequest(), command, context);
-        }
-        ByteString key = decoded.hasPermit() ? decoded.getPermit() : decoded.getRevoke();
-        if (key.size() != ClientId.BYTES) {
-            return Reply.malformed("expected a request or a key of 32 bytes");
-        }
-        if (!command.client().equals(authority)) {
-            return Reply.refused(IdempotencyStatus.NOT_THE_ID_AUTHORITY);
-        }
-        return decoded.hasPermit()
-                ? openHistory(new ClientId(key))
-                : deleteHistory(new ClientId(key), command.agreedTimeMicros());
-    }
-
-    private Reply execute(IdempotentRequest request, Ordered command, Context context) {
-        if (!IdempotencyKey.isId(request.getId())
-                || request.getFingerprint().size() != Digest.BYTES
-                || request.getNoteBytes().size() > OUTCOME_BYTES_MAX) {
-            return Reply.malformed(
-                    "expected an id, a fingerprint and a note of at most " + OUTCOME_BYTES_MAX + " bytes");
-        }
-        Optional<OutcomeHistory> history = histories.get(command.client());
-        if (history.isEmpty() || history.get().getRevoked()) {
-            return Reply.refused(IdempotencyStatus.IDS_NOT_PERMITTED);
-        }
-        Digest id = Digest.hasher()
-                .add(command.client().key())
-                .add(request.getIdBytes())
-                .digest();
-        Optional<RecordedOutcome> earlier = outcomes.get(id);
+    private Outcome once(IdempotencyKey key, Invocation call, Supplier<Outcome> attempt) {
+        History history = histories.require(call.client(), IdempotencyStatus.IDS_NOT_PERMITTED);
+        call.require(!history.isRevoked(), IdempotencyStatus.IDS_NOT_PERMITTED);
+        Id id = new Id(call.client(), Digest.of(ByteString.copyFromUtf8(key.id())));
+        Optional<Recorded> earlier = outcomes.get(id);
         if (earlier.isPresent()) {
-            return earlier.get().getFingerprint().equals(request.getFingerprint())
-                    ? new Reply(
-                            false,
-                            IdempotencyStatus.ALREADY_ANSWERED.code(),
-                            earlier.get().toByteString())
-                    : Reply.refused(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST);
+            call.require(
+                    earlier.get().fingerprint().equals(key.fingerprint()),
+                    IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST);
+            return earlier.get().answerTo(call.ordered().operation());
         }
-        if (request.getFirstSentMicros() > 0
-                && request.getFirstSentMicros() <= history.get().getForgottenUntilMicros()) {
-            return Reply.refused(IdempotencyStatus.ID_TOO_OLD);
+        call.require(
+                key.firstSentMicros() <= 0 || key.firstSentMicros() > history.forgottenUntilMicros(),
+                IdempotencyStatus.ID_TOO_OLD);
+        Outcome outcome = attempt.get();
+        if (outcome.isRecorded()) {
+            outcomes.put(id, Recorded.of(key.fingerprint(), outcome));
+            arrivals.put(new Position(id.key(), history.recorded()), new Arrival(id.ofText(), call.nowMicros()));
+            histories.put(id.key(), new History(history.recorded() + 1, forgetOldest(id.key(), history), false));
         }
-
-        takePlace(command.client(), history.get(), id);
-        Reply reply =
-                request.getService() == 0 ? Reply.DONE : context.forward(request.getService(), request.getPayload());
-        boolean fits = request.getNoteBytes().size() + reply.result().size() <= OUTCOME_BYTES_MAX;
-        outcomes.put(
-                id,
-                RecordedOutcome.newBuilder()
-                        .setFingerprint(request.getFingerprint())
-                        .setAtMicros(command.agreedTimeMicros())
-                        .setNote(request.getNote())
-                        .setRefused(request.getService() == 0)
-                        .setStatus(reply.status())
-                        .setResult(fits ? ByteString.copyFrom(reply.result().asReadOnlyByteBuffer()) : ByteString.EMPTY)
-                        .setResultDropped(!fits)
-                        .build());
-        return reply; // A refusal undoes the record too.
+        return outcome;
     }
 
-    private void takePlace(ClientId key, OutcomeHistory history, Digest id) {
-        Digest place = place(key, history.getRecorded());
-        OutcomeHistory.Builder next = history.toBuilder().setRecorded(history.getRecorded() + 1);
-        rings.get(place).ifPresent(oldest -> {
-            // The time of a later record: after an idle period, agreed time lags until the next clock reading.
-            Digest later = rings.get(place(key, history.getRecorded() + idsPerKey / 16))
-                    .orElseThrow();
-            next.setForgottenUntilMicros(outcomes.get(later).orElseThrow().getAtMicros());
-            outcomes.remove(oldest);
-        });
-        rings.put(place, id);
-        histories.put(key, next.build());
+    /** Nothing can undo a {@code StateMachine}'s command. So the work for its record must be left before it runs. */
+    private Outcome forward(ExecuteOnce command, Invocation call) {
+        service.spend(RECORDING_STEPS_MAX);
+        service.space().work().count(-RECORDING_STEPS_MAX);
+        isForwarding = true;
+        try {
+            Reply reply = call.context().forward(command.service(), command.payload());
+            return new Outcome(call.ordered().operation(), command.note(), reply, reply.effective(), false);
+        } finally {
+            isForwarding = false;
+        }
     }
 
-    private Digest place(ClientId key, long number) {
-        return Digest.hasher().add(key.key()).add(number % idsPerKey).digest();
+    /** Drops the oldest id of a full history. Returns the time until which ids are forgotten. */
+    private long forgetOldest(ClientId key, History history) {
+        long oldest = history.recorded() - idsPerKey;
+        if (oldest < 0) {
+            return history.forgottenUntilMicros();
+        }
+        // It takes the time of a later id: after an idle period, agreed time lags until the next clock reading.
+        long untilMicros = arrivals.get(new Position(key, oldest + idsPerKey / 16))
+                .orElseThrow()
+                .atMicros();
+        forget(new Position(key, oldest));
+        return untilMicros;
     }
 
-    private Reply openHistory(ClientId key) {
-        if (histories.contains(key)) {
-            return histories.get(key).orElseThrow().getRevoked()
-                    ? Reply.refused(IdempotencyStatus.HISTORY_PARTLY_DELETED)
-                    : Reply.DONE;
-        }
-        if (histories.size() >= KEYS_MAX) {
-            return Reply.refused(IdempotencyStatus.TOO_MANY_KEYS_WITH_IDS);
-        }
-        histories.put(
-                key,
-                OutcomeHistory.newBuilder()
-                        .setForgottenUntilMicros(revokedMicros.get())
-                        .build());
-        return Reply.DONE;
+    private void forget(Position position) {
+        outcomes.remove(
+                new Id(position.key(), arrivals.remove(position).orElseThrow().ofText()));
     }
 
-    private Reply deleteHistory(ClientId key, long nowMicros) {
-        long kept = Math.min(
-                idsPerKey, histories.get(key).map(OutcomeHistory::getRecorded).orElse(0L));
-        long left = Math.max(0, kept - DELETIONS_PER_COMMAND);
-        for (long number = left; number < kept; number++) {
-            Digest place = place(key, number);
-            outcomes.remove(rings.get(place).orElseThrow());
-            rings.remove(place);
+    private void permit(ClientId key, Invocation call) {
+        Optional<History> history = histories.get(key);
+        call.require(history.filter(History::isRevoked).isEmpty(), IdempotencyStatus.HISTORY_PARTLY_DELETED);
+        if (history.isEmpty()) {
+            call.require(histories.size() < KEYS_MAX, IdempotencyStatus.TOO_MANY_KEYS_WITH_IDS);
+            histories.put(key, new History(0, revokedMicros.get(), false));
         }
-        if (left > 0) {
-            histories.put(
-                    key,
-                    OutcomeHistory.newBuilder()
-                            .setRecorded(left)
-                            .setRevoked(true)
-                            .build());
-            return Reply.ended(IdempotencyStatus.HISTORY_PARTLY_DELETED, ByteString.EMPTY);
+    }
+
+    private boolean revoke(ClientId key, Invocation call) {
+        arrivals.withPrefix(key).keys().limit(DELETIONS_PER_COMMAND).toList().forEach(this::forget);
+        if (!arrivals.withPrefix(key).isEmpty()) {
+            histories.put(key, new History(0, 0, true));
+            return false;
         }
         histories.remove(key);
-        revokedMicros.set(nowMicros);
-        return Reply.DONE;
+        revokedMicros.set(call.nowMicros());
+        return true;
     }
 }

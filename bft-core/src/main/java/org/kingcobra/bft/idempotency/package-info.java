@@ -1,4 +1,7 @@
-/** Requests that take effect once under an id of the caller's choice. Open {@link IdempotencyService} first. */
+/**
+ * Requests that take effect once under an id of the caller's choice. Replicas mount {@link IdempotencyService}, and
+ * clients call {@link RequestIds}.
+ */
 @NullMarked
 package org.kingcobra.bft.idempotency;
 

@@ -2,15 +2,25 @@ package org.kingcobra.bft.idempotency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.idempotency.IdempotencyKey.Earlier;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+import org.kingcobra.bft.idempotency.IdempotencyService.PermitIds;
+import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
+import org.kingcobra.bft.idempotency.IdempotencyService.RevokeIds;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
@@ -41,112 +51,128 @@ class IdempotencyServiceTest {
         return new IdempotencyKey(id, Digest.ZERO, 0);
     }
 
-    private Reply send(Identity who, ByteString command) {
-        return group.execute(who, IdempotencyService.TAG, command);
+    private <R> Answer<R> send(Identity who, Command<R> command) {
+        return group.client(who).submit(command).join();
     }
 
-    private Reply count(Identity who, IdempotencyKey key, String text) {
-        return send(who, key.command(1, ByteString.copyFromUtf8(text), "note"));
+    private Answer<Outcome> count(Identity who, IdempotencyKey key, String text) {
+        return send(who, new ExecuteOnce(key, "note", 1, ByteString.copyFromUtf8(text)));
+    }
+
+    private String counted(IdempotencyKey key) {
+        return count(ALICE, key, "").orThrow().reply().text();
+    }
+
+    private static RecordRefusal refusal(String id, String note) {
+        return new RecordRefusal(key(id), note, Reply.refused(HostStatus.REFUSED));
+    }
+
+    private static void assertRefused(IdempotencyStatus reason, Answer<?> answer) {
+        assertEquals(reason.name(), answer.status().name());
     }
 
     @Test
     void aRepeatedIdGetsTheFirstOutcomeAlsoAfterAStateTransfer() {
-        Reply first = count(ALICE, key("a"), "");
+        Outcome first = count(ALICE, key("a"), "").orThrow();
         group = group.restoredCopy();
-        assertEquals(
-                Optional.of(new Earlier("note", Optional.of(first), false)), Earlier.in(count(ALICE, key("a"), "x")));
-        assertEquals("ALREADY_ANSWERED", send(ALICE, key("a").refusal("late")).statusName());
-        assertEquals(
-                "ID_USED_FOR_ANOTHER_REQUEST",
-                count(ALICE, new IdempotencyKey("a", Digest.of(ByteString.EMPTY), 0), "")
-                        .statusName());
-        assertEquals("2", count(ALICE, key("b"), "").text());
+        assertEquals(first.reply(), count(ALICE, key("a"), "x").orThrow().reply());
+        assertEquals("note", send(ALICE, refusal("a", "late")).orThrow().note());
+        assertRefused(
+                IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST,
+                count(ALICE, new IdempotencyKey("a", Digest.of(ByteString.EMPTY), 0), ""));
+        assertEquals("2", counted(key("b")));
     }
 
     @Test
     void aRefusalLeavesNoTraceUntilItIsRecorded() {
-        assertFalse(count(ALICE, key("a"), "no").effective());
-        send(ALICE, key("a").refusal("why")).orThrow();
-        assertEquals(Optional.of(new Earlier("why", Optional.empty(), false)), Earlier.in(count(ALICE, key("a"), "")));
-        assertEquals("1", count(ALICE, key("b"), "").text());
+        assertFalse(count(ALICE, key("a"), "no").orThrow().isRecorded());
+        assertEquals("why", send(ALICE, refusal("a", "why")).orThrow().note());
+        assertEquals("why", count(ALICE, key("a"), "").orThrow().note());
+        assertEquals("1", counted(key("b")));
     }
 
     @Test
     void aLongResultIsReturnedOnceAndNotKept() {
-        assertEquals(301, count(ALICE, key("a"), "x".repeat(300)).result().size());
-        assertEquals(
-                Optional.of(new Earlier("note", Optional.of(Reply.DONE), true)),
-                Earlier.in(count(ALICE, key("a"), "")));
+        Outcome first = count(ALICE, key("a"), "x".repeat(300)).orThrow();
+        assertEquals(301, first.reply().result().size());
+        Outcome repeat = count(ALICE, key("a"), "").orThrow();
+        assertEquals(new Outcome(repeat.operation(), "note", Reply.DONE, true, true), repeat);
     }
 
     @Test
     void aForgottenIdWithItsTimeNeverExecutesAgain() {
         group.advanceTo(1_000);
-        List.of("a", "b", "c").forEach(id -> count(ALICE, key(id), "").orThrow());
-        assertEquals("ALREADY_ANSWERED", count(ALICE, key("b"), "").statusName());
-        assertEquals(
-                "ID_TOO_OLD",
-                count(ALICE, new IdempotencyKey("a", Digest.ZERO, 1_000), "").statusName());
-        assertEquals(
-                "4",
-                count(ALICE, new IdempotencyKey("d", Digest.ZERO, 1_001), "").text());
+        List.of("a", "b", "c").forEach(id -> counted(key(id)));
+        assertEquals("2", counted(key("b")));
+        assertRefused(IdempotencyStatus.ID_TOO_OLD, count(ALICE, new IdempotencyKey("a", Digest.ZERO, 1_000), ""));
+        assertEquals("4", counted(new IdempotencyKey("d", Digest.ZERO, 1_001)));
     }
 
     @Test
     void onlyPermittedKeysHaveIdsAndEachHasItsOwn() {
-        count(ALICE, key("a"), "");
-        assertEquals("IDS_NOT_PERMITTED", count(BOB, key("a"), "").statusName());
-        assertEquals(
-                "NOT_THE_ID_AUTHORITY",
-                send(BOB, IdempotencyService.permit(BOB.id())).statusName());
-        send(AUTHORITY, IdempotencyService.permit(BOB.id())).orThrow();
+        counted(key("a"));
+        assertRefused(IdempotencyStatus.IDS_NOT_PERMITTED, count(BOB, key("a"), ""));
+        assertRefused(IdempotencyStatus.NOT_THE_ID_AUTHORITY, send(BOB, new PermitIds(BOB.id())));
+        send(AUTHORITY, new PermitIds(BOB.id())).orThrow();
         List.of("a", "b", "c").forEach(id -> count(BOB, key(id), "").orThrow());
-        assertEquals("ALREADY_ANSWERED", count(ALICE, key("a"), "").statusName());
+        assertEquals("1", counted(key("a")));
+        assertEquals("5", counted(key("b")));
         for (int i = 2; i < IdempotencyService.KEYS_MAX; i++) {
-            send(
-                            AUTHORITY,
-                            IdempotencyService.permit(
-                                    ServiceHarness.identity("key " + i).id()))
+            send(AUTHORITY, new PermitIds(ServiceHarness.identity("key " + i).id()))
                     .orThrow();
         }
-        assertEquals(
-                "TOO_MANY_KEYS_WITH_IDS",
-                send(AUTHORITY, IdempotencyService.permit(AUTHORITY.id())).statusName());
+        assertRefused(IdempotencyStatus.TOO_MANY_KEYS_WITH_IDS, send(AUTHORITY, new PermitIds(AUTHORITY.id())));
     }
 
     @Test
     void aLongHistoryCanBeRevokedAndItsIdsStayDead() {
         group = group(IdempotencyService.IDS_PER_KEY);
         group.advanceTo(1_000);
-        for (int from = 0; from < 4_608; from += 512) {
+        for (int from = 0; from < 2_560; from += 512) {
             List<ByteString> commands = IntStream.range(from, from + 512)
-                    .mapToObj(i -> key("i" + i).refusal(""))
+                    .mapToObj(i -> NamedRequest.payloadOf(refusal("i" + i, "")))
                     .toList();
-            group.executeTogether(ALICE, IdempotencyService.TAG, commands).forEach(Reply::orThrow);
+            group.executeTogether(ALICE, NamedRequest.TAG, commands).forEach(Reply::orThrow);
         }
-        assertEquals(
-                "HISTORY_PARTLY_DELETED",
-                send(AUTHORITY, IdempotencyService.revoke(ALICE.id())).statusName());
-        assertEquals("IDS_NOT_PERMITTED", count(ALICE, key("i1"), "").statusName());
-        assertEquals(
-                "HISTORY_PARTLY_DELETED",
-                send(AUTHORITY, IdempotencyService.permit(ALICE.id())).statusName());
-        send(AUTHORITY, IdempotencyService.revoke(ALICE.id())).orThrow();
-        send(AUTHORITY, IdempotencyService.permit(ALICE.id())).orThrow();
-        assertEquals(
-                "ID_TOO_OLD",
-                count(ALICE, new IdempotencyKey("i1", Digest.ZERO, 1_000), "").statusName());
+        assertFalse(send(AUTHORITY, new RevokeIds(ALICE.id())).orThrow());
+        assertRefused(IdempotencyStatus.IDS_NOT_PERMITTED, count(ALICE, key("i1"), ""));
+        assertRefused(IdempotencyStatus.HISTORY_PARTLY_DELETED, send(AUTHORITY, new PermitIds(ALICE.id())));
+        assertTrue(send(AUTHORITY, new RevokeIds(ALICE.id())).orThrow());
+        send(AUTHORITY, new PermitIds(ALICE.id())).orThrow();
+        assertRefused(IdempotencyStatus.ID_TOO_OLD, count(ALICE, new IdempotencyKey("i1", Digest.ZERO, 1_000), ""));
+    }
+
+    /** A state machine cannot be undone, so the end of a batch's work must never fall between a command and its record. */
+    @Test
+    void aStateMachineIsNotRunWithoutWorkLeftForTheRecord() {
+        AtomicInteger runs = new AtomicInteger();
+        group = ServiceHarness.with(
+                new Mount(1, "unjournaled", space -> (command, context) -> {
+                    runs.incrementAndGet();
+                    return Reply.DONE;
+                }),
+                IdempotencyService.mount(AUTHORITY.id(), List.of(ALICE.id())));
+        List<ByteString> commands = IntStream.range(0, 4_096)
+                .mapToObj(i -> NamedRequest.payloadOf(new ExecuteOnce(key("i" + i), "", 1, ByteString.EMPTY)))
+                .toList();
+        long done = group.executeTogether(ALICE, NamedRequest.TAG, commands).stream()
+                .filter(Reply::isDone)
+                .count();
+
+        assertTrue(done < commands.size(), "expected more work than one batch allows");
+        assertEquals(done, runs.get());
     }
 
     @Test
     void nestedAndMalformedCommandsAreRefused() {
-        assertEquals(
-                "UNKNOWN_SERVICE",
-                send(ALICE, key("a").command(IdempotencyService.TAG, key("b").refusal(""), ""))
-                        .statusName());
-        for (ByteString bad :
-                List.of(ByteString.EMPTY, ByteString.copyFromUtf8("?"), key("a").refusal("x".repeat(257)))) {
-            assertEquals("MALFORMED_COMMAND", send(ALICE, bad).statusName());
+        ExecuteOnce nested = new ExecuteOnce(key("a"), "", NamedRequest.TAG, NamedRequest.payloadOf(refusal("a", "")));
+        assertEquals("NESTED_ID", send(ALICE, nested).orThrow().reply().statusName());
+        for (ByteString bad : List.of(ByteString.EMPTY, ByteString.copyFromUtf8("?"))) {
+            ByteString payload = new NamedRequest("idempotency.ExecuteOnce", bad).encode();
+            assertEquals(
+                    "MALFORMED_COMMAND",
+                    group.execute(ALICE, NamedRequest.TAG, payload).statusName());
         }
+        assertThrows(IllegalArgumentException.class, () -> refusal("a", "x".repeat(257)));
     }
 }

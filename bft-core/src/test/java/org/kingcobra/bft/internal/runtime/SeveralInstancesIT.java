@@ -30,6 +30,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyKey;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
@@ -192,13 +193,9 @@ class SeveralInstancesIT {
             System.out.println("sent " + command + " ;");
             ByteString line = Chronicle.line(Integer.toString(command));
             CompletableFuture<Reply> reply = hasId(command)
-                    ? client.submit(
-                                    IdempotencyService.TAG,
-                                    new IdempotencyKey("id-" + command, Digest.of(line), 0)
-                                            .command(Chronicle.TAG, line, ""))
-                            .thenApply(answer -> IdempotencyKey.Earlier.in(answer)
-                                    .flatMap(IdempotencyKey.Earlier::reply)
-                                    .orElse(answer))
+                    ? client.submit(new ExecuteOnce(
+                                    new IdempotencyKey("id-" + command, Digest.of(line), 0), "", Chronicle.TAG, line))
+                            .thenApply(answer -> answer.orThrow().reply())
                     : client.submit(Chronicle.TAG, line);
             return reply.thenAccept(answer -> System.out.println(
                     "acknowledged " + command + " " + answer.orThrow().text() + " ;"));

@@ -1,0 +1,107 @@
+package org.kingcobra.bft.idempotency;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.ResultForgottenException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+class RequestIdsTest {
+    private static final ClientId ALICE = ServiceHarness.identity("alice").id();
+
+    record Count(String suffix) implements Command<String> {}
+
+    record Counted(long count, String suffix) {}
+
+    enum Refusal {
+        BY_HANDLER,
+        BY_LISTENER
+    }
+
+    /** It counts. Its first count fails in the way that the suffix names. */
+    static final class Counter {
+        Counter(Definition service) {
+            ServiceCell<Long> count = service.cell("count", Long.class, 0L);
+            service.command(Count.class, (command, call) -> {
+                long counted = count.update(old -> old + 1);
+                call.require(counted > 1 || !command.suffix().equals("handler"), Refusal.BY_HANDLER, "x".repeat(300));
+                if (counted == 1 && command.suffix().equals("exception")) {
+                    throw new IllegalStateException("a bug");
+                }
+                call.publish(new Counted(counted, command.suffix()));
+                return counted + command.suffix();
+            });
+            service.on(
+                    Counted.class,
+                    (event, call) ->
+                            call.require(event.count() > 1 || !event.suffix().equals("listener"), Refusal.BY_LISTENER));
+        }
+    }
+
+    private final ServiceHarness group = ServiceHarness.with(
+                    IdempotencyService.mount(ALICE, List.of(ALICE)), Services.mount(Counter::new))
+            .expectingFailures();
+    private final Client alice = group.client("alice");
+
+    @Test
+    void aRepeatedCallGetsTheFirstAnswerAndPublishesNothing() {
+        assertEquals("1", RequestIds.call(alice, "a", new Count("")));
+        assertEquals("2", RequestIds.call(alice, "b", new Count("")));
+        assertEquals("1", RequestIds.call(alice, "a", new Count("")));
+        assertEquals(
+                Answer.done("2"), RequestIds.submit(alice, "b", new Count("")).join());
+        assertEquals(2, group.events().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"handler, BY_HANDLER", "listener, BY_LISTENER", "exception, SERVICE_FAILED"})
+    void aRefusalStandsAlthoughTheCommandWouldSucceedLater(String how, String reason) {
+        Count command = new Count(how);
+        assertEquals(
+                reason, RequestIds.submit(alice, "a", command).join().status().name());
+        assertEquals(
+                reason,
+                assertThrows(RefusedException.class, () -> RequestIds.call(alice, "b", command))
+                        .status()
+                        .name());
+        assertEquals("1", alice.call(new Count("")));
+
+        assertEquals(
+                reason, RequestIds.submit(alice, "a", command).join().status().name());
+        assertEquals(
+                reason, RequestIds.submit(alice, "b", command).join().status().name());
+        assertEquals("2" + how, RequestIds.call(alice, "c", command));
+    }
+
+    @Test
+    void anIdBelongsToOneCommandOfOnePermittedKey() {
+        RequestIds.call(alice, "a", new Count(""));
+        assertTrue(RequestIds.submit(alice, "a", new Count("other"))
+                .join()
+                .is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST));
+        assertTrue(RequestIds.submit(group.client("bob"), "a", new Count(""))
+                .join()
+                .is(IdempotencyStatus.IDS_NOT_PERMITTED));
+    }
+
+    @Test
+    void aRepeatWithALongAnswerLearnsThatTheCommandTookEffect() {
+        Count command = new Count("x".repeat(300));
+        assertEquals(301, RequestIds.call(alice, "a", command).length());
+        assertTrue(assertThrows(ResultForgottenException.class, () -> RequestIds.call(alice, "a", command))
+                .effective());
+    }
+}
