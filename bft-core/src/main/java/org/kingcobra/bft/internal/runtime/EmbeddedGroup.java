@@ -6,7 +6,6 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
@@ -48,6 +48,7 @@ import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -66,7 +67,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     private final Room room;
     private final ReplicaClocks clocks;
     private final Workers workers = new Workers();
-    private final SecureRandom random = new SecureRandom();
+    private final AtomicLong instancesOpened = new AtomicLong();
     private final Stops stops;
     private final Map<ClientInstance, GroupClient> clients = new ConcurrentHashMap<>();
     /** The keys of {@link #clients}, which guards them. */
@@ -168,7 +169,18 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
         checkArgument(
                 configurations().lastWith(identity.id()).isEmpty(),
                 "expected an identity that is no replica of the group");
-        return attach(identity, random.nextLong(), clientOptions, room);
+        return attach(identity, nextInstance(), clientOptions, room);
+    }
+
+    /** The ids look random, but equal runs have equal ones, and so equal envelopes. A restart has a higher first number. */
+    private long nextInstance() {
+        return Digest.hasher()
+                .add(firstNumber)
+                .add(instancesOpened.incrementAndGet())
+                .digest()
+                .bytes()
+                .asReadOnlyByteBuffer()
+                .getLong();
     }
 
     /** The client by which a replica sends its own commands. */
