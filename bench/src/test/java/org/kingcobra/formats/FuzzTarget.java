@@ -48,6 +48,7 @@ import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
@@ -102,7 +103,9 @@ public enum FuzzTarget {
     /** A line to a gateway. All lines of a run meet one embedded group. */
     LINE,
     /** One byte selects {@code flow} or {@code fuse}, and the rest is its input file. */
-    TABLE;
+    TABLE,
+    /** A request with records, cases, lists and a generated message, at two versions. */
+    RECORD;
 
     /** Names the one target of a fuzzing run. Without it, the first byte of an input selects the target. */
     static final String PROPERTY = "kingcobra.fuzz.target";
@@ -184,6 +187,7 @@ public enum FuzzTarget {
             case LINK -> link(selector(bytes) % 3, rest(bytes));
             case DOCUMENT -> document(bytes);
             case TEXT -> text(bytes);
+            case RECORD -> any(record(bytes, 1), record(bytes, 2));
             case FRAMES -> frames(bytes);
             case CERTIFICATE -> certificate(bytes);
             case GROUP_FILE -> inFile(bytes, FuzzTarget::groupFile);
@@ -200,6 +204,13 @@ public enum FuzzTarget {
             ByteString bytes, Function<ByteString, Optional<T>> decoder, Function<T, ByteString> encoder) {
         Optional<T> value = decoder.apply(bytes);
         assertEquals(value, value.map(encoder).flatMap(decoder));
+        return value;
+    }
+
+    private static Optional<?> record(ByteString bytes, int version) {
+        RecordCodec<RecordCodecTest.Bulk> codec = RecordCodec.of(RecordCodecTest.Bulk.class);
+        Optional<RecordCodecTest.Bulk> value = RecordCodecProperties.accepted(codec, bytes, version);
+        assertEquals(bytes, value.map(codec::encode).orElse(bytes));
         return value;
     }
 

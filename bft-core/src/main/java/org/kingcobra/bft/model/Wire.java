@@ -51,7 +51,13 @@ public final class Wire {
         int fieldsMax = FREE_FIELDS + bytes.size() / BYTES_PER_FIELD;
         try {
             if (bytes.size() <= 2 * FREE_FIELDS
-                    || fieldsLeft(type.getDescriptorForType(), bytes.newCodedInput(), fieldsMax, 0) >= 0) {
+                    || fieldsLeft(
+                                    type.getDescriptorForType(),
+                                    bytes.newCodedInput(),
+                                    fieldsMax,
+                                    0,
+                                    /* countsPacked= */ false)
+                            >= 0) {
                 return bytes;
             }
         } catch (IOException e) {
@@ -61,13 +67,17 @@ public final class Wire {
                 "expected at most " + fieldsMax + " fields in " + bytes.size() + " bytes");
     }
 
-    /** What is left of a budget of fields after those of an encoded message; negative if it holds more. */
+    /**
+     * The rest of a budget of fields after those of an encoded message; negative if it holds more. Each byte of packed
+     * numbers counts as a field.
+     */
     public static int fieldsLeft(Message type, ByteString bytes, int budget) throws IOException {
-        return fieldsLeft(type.getDescriptorForType(), bytes.newCodedInput(), budget, 0);
+        return fieldsLeft(type.getDescriptorForType(), bytes.newCodedInput(), budget, 0, /* countsPacked= */ true);
     }
 
     /** Negative as soon as the budget is exceeded. */
-    private static int fieldsLeft(Descriptor type, CodedInputStream input, int budget, int depth) throws IOException {
+    private static int fieldsLeft(Descriptor type, CodedInputStream input, int budget, int depth, boolean countsPacked)
+            throws IOException {
         int left = depth > DEPTH_MAX ? -1 : budget;
         while (left >= 0 && !input.isAtEnd()) {
             int tag = input.readTag();
@@ -78,8 +88,15 @@ public final class Wire {
                     && field != null
                     && field.getType() == FieldDescriptor.Type.MESSAGE) {
                 int outer = input.pushLimit(input.readRawVarint32());
-                left = fieldsLeft(field.getMessageType(), input, left, depth + 1);
+                left = fieldsLeft(field.getMessageType(), input, left, depth + 1, countsPacked);
                 input.popLimit(outer);
+            } else if (countsPacked
+                    && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED
+                    && field != null
+                    && field.isPackable()) {
+                int length = input.readRawVarint32();
+                input.skipRawBytes(length);
+                left -= length;
             } else if (wireType == WireFormat.WIRETYPE_START_GROUP || !input.skipField(tag)) {
                 throw new InvalidProtocolBufferException("expected no group fields");
             }

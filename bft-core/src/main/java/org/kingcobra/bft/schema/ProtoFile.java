@@ -91,11 +91,6 @@ public final class ProtoFile {
         return new ProtoFile(schema).file(packageName);
     }
 
-    /** The name that a type has in the printed file, without the package. An imported one begins with a dot. */
-    public static String nameOf(ApiSchema schema, int type) {
-        return new ProtoFile(schema).names.get(type);
-    }
-
     private String file(String packageName) {
         text.append("//\n");
         schema.entries().forEach(this::entry);

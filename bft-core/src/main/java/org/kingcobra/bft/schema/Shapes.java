@@ -10,6 +10,7 @@ import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Internal;
 import com.google.protobuf.Message;
 import java.lang.reflect.AccessibleObject;
@@ -17,6 +18,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -82,14 +84,14 @@ final class Shapes {
             .put(converted(ClientId.class, Scalar.BYTES, ClientId::key, ClientId::new))
             .put(converted(Digest.class, Scalar.BYTES, Digest::bytes, Digest::new))
             .put(converted(UUID.class, Scalar.STRING, UUID::toString, UUID::fromString))
-            .put(converted(LocalDate.class, Scalar.STRING, LocalDate::toString, (String text) -> LocalDate.parse(text)))
+            .put(converted(LocalDate.class, Scalar.STRING, LocalDate::toString, Shapes::date))
             .put(converted(
                     BigDecimal.class, Scalar.STRING, value -> bounded(value).toString(), Shapes::decimal))
             .put(converted(
                     BigInteger.class,
                     Scalar.STRING,
                     value -> bounded(new BigDecimal(value)).toString(),
-                    (String text) -> decimal(text).toBigIntegerExact()))
+                    (String text) -> new BigInteger(shortEnough(text))))
             .put(Duration.class, time("Duration", Duration.class, Shapes::secondsAndNanos, Duration::ofSeconds))
             .put(
                     Instant.class,
@@ -128,7 +130,7 @@ final class Shapes {
 
     /** The name under which a class travels. */
     static String nameOf(Class<?> type) {
-        if (Message.class.isAssignableFrom(type)) {
+        if (isGenerated(type)) {
             return prototype(type).getDescriptorForType().getFullName();
         }
         Namespace namespace = null;
@@ -153,6 +155,11 @@ final class Shapes {
             return shape;
         }
         checkArgument(known.size() < TYPES_MAX, "%s refers to more than %s types", where, TYPES_MAX);
+        checkArgument(
+                nesting(token.getType()) <= Values.DEPTH_MAX,
+                "%s has type arguments that nest more than %s deep",
+                where,
+                Values.DEPTH_MAX);
         boolean isConcrete = token.getType() instanceof ParameterizedType
                 || (token.getType() instanceof Class<?> && raw.getTypeParameters().length == 0);
         if (isConcrete && (raw == List.class || raw == Optional.class)) {
@@ -169,13 +176,24 @@ final class Shapes {
             return struct(token);
         } else if (raw.isInterface() && raw.isSealed()) {
             return union(token);
-        } else if (Message.class.isAssignableFrom(raw) && raw != Message.class) {
+        } else if (isGenerated(raw)) {
             isMutable = true;
             checkNoMaps(prototype(raw).getDescriptorForType(), new TreeSet<>());
             return new Generated(prototype(raw));
         }
         throw new IllegalArgumentException(
                 where + " has the type " + token.getType().getTypeName() + ", " + advice(raw, isConcrete));
+    }
+
+    /** It grows without end in a record such as {@code Nest<T>(Optional<Nest<List<T>>> next)}. */
+    private static int nesting(Type type) {
+        return type instanceof ParameterizedType generic
+                ? 1
+                        + Arrays.stream(generic.getActualTypeArguments())
+                                .mapToInt(Shapes::nesting)
+                                .max()
+                                .orElse(0)
+                : 0;
     }
 
     private static String advice(Class<?> raw, boolean isConcrete) {
@@ -268,10 +286,20 @@ final class Shapes {
                         type.getName(),
                         union.name());
             }
-            cases.add(new Case(name, number, type, of(TypeToken.of(type), name), since(type)));
+            cases.add(
+                    new Case(name, number, type, of(TypeToken.of(type), name), sinceWithin(token.getRawType(), type)));
         }
         cases.sort(Comparator.comparing(Case::name));
         return union;
+    }
+
+    /** A case is as new as the sealed interfaces that lie between it and the union. The oldest such path counts. */
+    private int sinceWithin(Class<?> union, Class<?> leaf) {
+        return Arrays.stream(union.getPermittedSubclasses())
+                .filter(child -> child.isAssignableFrom(leaf))
+                .mapToInt(child -> child == leaf ? since(leaf) : Math.max(since(child), sinceWithin(child, leaf)))
+                .min()
+                .orElseThrow();
     }
 
     private static int sha256Prefix(String name) {
@@ -334,6 +362,12 @@ final class Shapes {
         return name.substring(name.lastIndexOf('.') + 1);
     }
 
+    private static boolean isGenerated(Class<?> type) {
+        return Message.class.isAssignableFrom(type)
+                && !Modifier.isAbstract(type.getModifiers())
+                && type != DynamicMessage.class;
+    }
+
     @SuppressWarnings("unchecked") // Each caller has checked that the class is a Message.
     private static Message prototype(Class<?> type) {
         return Internal.getDefaultInstance((Class<? extends Message>) type);
@@ -394,8 +428,21 @@ final class Shapes {
     }
 
     private static BigDecimal decimal(String text) {
-        checkArgument(text.length() <= 2 * DECIMAL_DIGITS_MAX, "expected at most %s digits", DECIMAL_DIGITS_MAX);
-        return bounded(new BigDecimal(text));
+        return bounded(new BigDecimal(shortEnough(text)));
+    }
+
+    private static String shortEnough(String number) {
+        checkArgument(number.length() <= 2 * DECIMAL_DIGITS_MAX, "expected at most %s digits", DECIMAL_DIGITS_MAX);
+        return number;
+    }
+
+    /** {@link LocalDate#parse} allocates about 700 bytes. The check of the canonical encoding covers the hyphens. */
+    private static LocalDate date(String text) {
+        int end = text.length();
+        return LocalDate.of(
+                Integer.parseInt(text, 0, end - "-12-31".length(), 10),
+                Integer.parseInt(text, end - "12-31".length(), end - "-31".length(), 10),
+                Integer.parseInt(text, end - "31".length(), end, 10));
     }
 
     private static BigDecimal bounded(BigDecimal value) {

@@ -16,6 +16,7 @@ import java.lang.annotation.Target;
  *   <li>A new <em>enum constant</em> follows the older ones. Before its version, it cannot be stored or sent.
  *   <li>A new <em>record</em> is a request, an event, a timer or a case of a sealed interface. Before its version, the
  *       request is refused, the event is not published, the timer is not set, and the case cannot be stored or sent.
+ *   <li>A new <em>sealed interface</em> within an older one makes all its cases new.
  * </ul>
  */
 @Documented

@@ -95,7 +95,7 @@ final class ValueReader {
         ImmutableList.Builder<Object> elements =
                 earlier == null ? ImmutableList.builder() : (ImmutableList.Builder<Object>) earlier;
         if (Values.isPacked(list.element()) && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-            int outer = input.pushLimit(input.readRawVarint32());
+            int outer = input.pushLimit(length());
             while (input.getBytesUntilLimit() > 0) {
                 count(1);
                 elements.add(value(list.element()));
@@ -160,10 +160,19 @@ final class ValueReader {
             }
             return enumeration.constants().get(ordinal);
         }
-        int outer = input.pushLimit(input.readRawVarint32());
+        int outer = input.pushLimit(length());
         Object value = message(shape);
         input.popLimit(outer);
         return value;
+    }
+
+    /** Reads a length that fits into the enclosing message. */
+    private int length() throws IOException {
+        int length = input.readRawVarint32();
+        if (length < 0 || length > input.getBytesUntilLimit()) {
+            throw new IOException("expected a length within its message, got " + length);
+        }
+        return length;
     }
 
     private Object scalar(Scalar scalar) throws IOException {

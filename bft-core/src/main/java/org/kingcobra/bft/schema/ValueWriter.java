@@ -5,7 +5,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import java.nio.charset.StandardCharsets;
@@ -143,14 +142,23 @@ final class ValueWriter {
     /** A parser keeps fields that it does not know, and two replicas may know different ones. */
     private static void checkPlain(Message message, int depth) {
         checkArgument(
-                depth <= Values.DEPTH_MAX && message.getUnknownFields().asMap().isEmpty(),
+                depth <= Values.DEPTH_MAX && message.getUnknownFields().getSerializedSize() == 0,
                 "expected a %s without unknown fields, nested at most %s deep",
                 message.getDescriptorForType().getName(),
                 Values.DEPTH_MAX);
         message.getAllFields().forEach((field, value) -> {
-            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                (field.isRepeated() ? (List<?>) value : List.of(value))
-                        .forEach(inner -> checkPlain((Message) inner, depth + 1));
+            for (Object each : field.isRepeated() ? (List<?>) value : List.of(value)) {
+                if (each instanceof Message inner) {
+                    checkPlain(inner, depth + 1);
+                } else if (each instanceof String text) {
+                    var unused = Utf8.encodedLength(text); // It throws for half of a surrogate pair.
+                } else if (each instanceof Number number) {
+                    // Generated code writes the bits of a NaN as they are, and processors make different ones.
+                    checkArgument(
+                            !Double.isNaN(number.doubleValue()),
+                            "%s is NaN, which only a record may hold",
+                            field.getFullName());
+                }
             }
         });
     }

@@ -1,0 +1,43 @@
+package org.kingcobra.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.formats.DrawnType;
+
+/** The command line's JSON, for drawn types and drawn values. */
+class JsonProperties {
+    @Provide
+    Arbitrary<DrawnType> types() {
+        return Arbitraries.of(DrawnType.all());
+    }
+
+    @Property(shrinking = ShrinkingMode.OFF)
+    void printedJsonIsReadBackAsTheCanonicalBytes(@ForAll("types") DrawnType type, @ForAll Random random)
+            throws MalformedStateException {
+        ApiSchema schema = DrawnType.schemaOf(List.of(type.newer()), 2);
+        int root = schema.entries().get(0).type();
+        Object value = type.value(random);
+        String json = new JsonDecoder(schema).decode(root, type.codec().encode(value));
+
+        ByteString bytes = new JsonEncoder(schema, new AddressBook(Map.of())).encode(root, "Root", json);
+
+        // JSON has one null, so an empty optional within an optional comes back as an empty one.
+        Object read = type.codec().decodeRequest(bytes, 2);
+        assertTrue(value.equals(read) || value.toString().contains("Optional[Optional.empty]"), json);
+        assertEquals(json, new JsonDecoder(schema).decode(root, bytes));
+        assertTrue(json.chars().allMatch(character -> character >= ' ' && character <= '~'), json);
+    }
+}

@@ -1,0 +1,293 @@
+package org.kingcobra.formats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.KeyCodec;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
+import org.kingcobra.bft.schema.SortKey;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+/** The rules of the record codec, for drawn types and drawn values. The oracles use reflection, never a {@link Shape}. */
+@PropertyDefaults(tries = 2_000, shrinking = ShrinkingMode.OFF)
+class RecordCodecProperties {
+    @Provide
+    Arbitrary<DrawnType> types() {
+        return Arbitraries.of(DrawnType.all());
+    }
+
+    @Property
+    void protobufJavaReadsEachValueWithThePrintedSchemaAndWritesTheSameBytes(
+            @ForAll("types") DrawnType type, @ForAll Random random) throws Exception {
+        Object value = type.value(random);
+        ByteString bytes = type.codec().encode(value);
+        Message expected = message(value, type.message());
+
+        assertEquals(expected, DynamicMessage.parseFrom(type.message(), bytes));
+        assertEquals(expected.toByteString(), bytes);
+        assertEquals(value, type.codec().decodeRequest(bytes, 2));
+        assertEquals(value, type.codec().decode(bytes));
+        assertEquals(value, type.codec().decodeAnswer(bytes));
+    }
+
+    /** The message that a programmer would build by hand from the printed file. */
+    private static Message message(Object value, Descriptor type) throws InvalidProtocolBufferException {
+        if (value instanceof Message generated) {
+            return DynamicMessage.parseFrom(type, generated.toByteString());
+        }
+        DynamicMessage.Builder builder = DynamicMessage.newBuilder(type);
+        if (!type.getRealOneofs().isEmpty()) {
+            int number = 20_000
+                    + Math.floorMod(
+                            Digest.of(ByteString.copyFromUtf8(classOf(value).getSimpleName()))
+                                    .bytes()
+                                    .asReadOnlyByteBuffer()
+                                    .getInt(),
+                            (1 << 25) - 20_000);
+            FieldDescriptor chosen = type.findFieldByNumber(number);
+            return builder.setField(chosen, single(value, chosen)).build();
+        }
+        List<?> fields = List.of(value);
+        if (value instanceof Record) {
+            fields = ValueDrawer.fieldsOf(value);
+        } else if (value instanceof Duration duration) {
+            long seconds = duration.getSeconds() + (duration.isNegative() && duration.getNano() > 0 ? 1 : 0);
+            fields = List.of(seconds, (int) duration.minusSeconds(seconds).toNanos());
+        } else if (value instanceof Instant instant) {
+            fields = List.of(instant.getEpochSecond(), instant.getNano());
+        }
+        assertEquals(type.getFields().size(), fields.size());
+        for (FieldDescriptor field : type.getFields()) {
+            Object each = fields.get(field.getIndex());
+            assertEquals(each instanceof Optional, field.toProto().getProto3Optional());
+            for (Object element : elements(each).orElse(List.of(each))) {
+                var unused = field.isRepeated()
+                        ? builder.addRepeatedField(field, single(element, field))
+                        : builder.setField(field, single(element, field));
+            }
+        }
+        return builder.build();
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The ordinal is the number on the wire.
+    private static Object single(Object value, FieldDescriptor field) throws InvalidProtocolBufferException {
+        return switch (field.getJavaType()) {
+            case MESSAGE -> message(value, field.getMessageType());
+            case ENUM -> field.getEnumType().findValueByNumber(((Enum<?>) value).ordinal());
+            case INT -> (Object) (value instanceof Character character ? (int) character : ((Number) value).intValue());
+            case FLOAT -> (Object) Float.intBitsToFloat(Float.floatToIntBits((Float) value));
+            case DOUBLE -> (Object) Double.longBitsToDouble(Double.doubleToLongBits((Double) value));
+            case STRING -> value.toString();
+            case BYTE_STRING ->
+                value instanceof ClientId id ? id.key() : value instanceof Digest digest ? digest.bytes() : value;
+            default -> value;
+        };
+    }
+
+    private static Optional<List<?>> elements(Object value) {
+        if (value instanceof Optional<?> optional) {
+            return Optional.of(optional.stream().toList());
+        }
+        return value instanceof List<?> list ? Optional.of(list) : Optional.empty();
+    }
+
+    private static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
+
+    @Property
+    void hostileBytesAreRefusedUnlessTheyAreTheOneEncodingOfAValue(
+            @ForAll("types") DrawnType type, @ForAll Random random) {
+        ByteString valid = type.codec().encode(type.value(random));
+        for (int i = 0; i < 10; i++) {
+            ByteString bytes = damaged(valid, random);
+            Optional<Object> value = accepted(type.codec(), bytes, 2); // This first run also loads the classes.
+            value.ifPresent(found -> {
+                assertEquals(bytes, type.codec().encode(found));
+                assertEquals(
+                        bytes.equals(valid),
+                        found.equals(accepted(type.codec(), valid, 2).orElseThrow()));
+            });
+            long allocated =
+                    allocatedBytes(() -> accepted(type.codec(), bytes, 2).isPresent());
+            assertTrue(
+                    allocated < 100_000 + 1_000L * bytes.size(),
+                    () -> allocated + " bytes were allocated for " + bytes.size());
+        }
+    }
+
+    /** Empty for a refusal. Any other exception fails the test. */
+    static <T> Optional<T> accepted(RecordCodec<T> codec, ByteString bytes, int version) {
+        try {
+            return Optional.of(codec.decodeRequest(bytes, version));
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    static long allocatedBytes(BooleanSupplier work) {
+        com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        var unused = work.getAsBoolean();
+        return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    /** Replaces a stretch by nothing, a byte, a copy of another stretch, a zero field, a long varint or a huge length. */
+    private static ByteString damaged(ByteString bytes, Random random) {
+        int start = random.nextInt(bytes.size() + 1);
+        int end = Math.min(
+                bytes.size(), start + (random.nextInt(4) == 0 ? random.nextInt(bytes.size() + 1) : random.nextInt(2)));
+        byte old = start < bytes.size() ? bytes.byteAt(start) : 0;
+        ByteString middle = switch (random.nextInt(7)) {
+            case 0 -> ByteString.EMPTY;
+            case 1 -> ByteString.copyFrom(new byte[] {(byte) random.nextInt()});
+            case 2 -> ByteString.copyFrom(new byte[] {(byte) (old ^ (1 << random.nextInt(Byte.SIZE)))});
+            case 3 -> bytes.substring(random.nextInt(bytes.size() + 1));
+            case 4 -> ByteString.copyFrom(new byte[] {(byte) random.nextInt(64), 0});
+            case 5 -> ByteString.copyFrom(new byte[] {(byte) (old | 0x80), 0});
+            default -> ByteString.fromHex(random.nextBoolean() ? "ffffffff07" : "ffffffffffffffffff01");
+        };
+        ByteString result = bytes.substring(0, start).concat(middle).concat(bytes.substring(end));
+        return random.nextInt(4) == 0 ? damaged(result, random) : result;
+    }
+
+    @Property
+    void twoReleasesAcceptTheSameBytesAtTheOldVersion(@ForAll("types") DrawnType type, @ForAll Random random) {
+        ByteString older = type.olderCodec().encode(new ValueDrawer(random).draw(type.older()));
+        ByteString newer = type.codec().encode(type.value(random));
+
+        Object upgraded = accepted(type.codec(), older, 1).orElseThrow();
+        assertEquals(Optional.of(upgraded), accepted(type.codec(), older, 2));
+        for (ByteString bytes :
+                List.of(newer, damaged(older, random), damaged(older, random), damaged(newer, random))) {
+            assertEquals(
+                    accepted(type.olderCodec(), bytes, 1).isPresent(),
+                    accepted(type.codec(), bytes, 1).isPresent(),
+                    () -> HexFormat.of().formatHex(bytes.toByteArray()));
+        }
+    }
+
+    @Property
+    void theOldReleaseReadsAllThatTheNewOneWritesAtTheOldVersion(@ForAll("types") DrawnType type, @ForAll Random random)
+            throws MalformedStateException {
+        Object value = type.value(random);
+        ByteString bytes;
+        try {
+            bytes = type.codec().encode(value, 1);
+        } catch (IllegalArgumentException e) {
+            assertTrue(String.valueOf(e.getMessage()).contains("is new in version 2"), e::toString);
+            return;
+        }
+        Object old = type.olderCodec().decodeRequest(bytes, 1);
+        assertEquals(old, type.olderCodec().decodeAnswer(type.codec().encode(value, 2)));
+        assertEquals(bytes, type.codec().encode(type.codec().copy(value, 1), 2));
+    }
+
+    @Example
+    void twoReleasesDescribeTheOldVersionAlikeInAnyOrderOfDeclarations() {
+        List<Class<?>> older = Lists.transform(DrawnType.all(), DrawnType::older);
+        List<Class<?>> newer = Lists.reverse(Lists.transform(DrawnType.all(), DrawnType::newer));
+        Mount mount = Services.mount("drawn", service -> {
+            newer.forEach(service::event);
+            return this;
+        });
+        ServiceHarness group = ServiceHarness.with(mount);
+        ApiSchema newest = Describe.ask(group.client("alice"));
+        group.switchTo(mount.tag(), 1);
+
+        assertTrue(
+                DrawnType.schemaOf(older, 1).equals(Describe.ask(group.client("alice"))),
+                () -> DrawnType.all().get(0).toString());
+        assertTrue(
+                DrawnType.schemaOf(newer, 2).equals(newest),
+                () -> DrawnType.all().get(0).toString());
+    }
+
+    @Property
+    void keysSortInTheirNaturalOrderAndAPrefixSelectsItsKeys(@ForAll("types") DrawnType type, @ForAll Random random)
+            throws MalformedStateException {
+        if (type.codec().parts().stream()
+                .anyMatch(part -> part instanceof Shape.Converted number
+                        && Number.class.isAssignableFrom(number.type())
+                        && number.scalar() == Shape.Scalar.STRING)) {
+            assertThrows(IllegalArgumentException.class, () -> new KeyCodec<>(type.codec()));
+            return;
+        }
+        KeyCodec<Object> keys = new KeyCodec<>(type.codec());
+        List<Object> first = ValueDrawer.fieldsOf(type.value(random));
+        List<Object> second = ValueDrawer.fieldsOf(type.value(random));
+        Collections.copy(second, first.subList(0, random.nextInt(first.size() + 1))); // Later fields decide too.
+        SortKey<Object> one = keys.of(ValueDrawer.make(type.newer(), first.toArray()), 2);
+        SortKey<Object> other = keys.of(ValueDrawer.make(type.newer(), second.toArray()), 2);
+
+        assertEquals(
+                Integer.signum(compare(first, second)),
+                Integer.signum(one.compareTo(other)),
+                () -> first + " and " + second);
+        assertEquals(one, keys.decode(keys.encode(one)));
+        assertEquals(one.compareTo(other) < 0, one.next().compareTo(other) <= 0);
+        for (int length = 0; length <= first.size(); length++) {
+            SortKey<Object> prefix = keys.prefix(first.subList(0, length));
+            boolean isSelected = prefix.compareTo(other) <= 0
+                    && prefix.afterPrefix().map(end -> other.compareTo(end) < 0).orElse(true);
+            assertEquals(first.subList(0, length).equals(second.subList(0, length)), isSelected);
+        }
+    }
+
+    /** The order that {@link SortKey} documents. */
+    @SuppressWarnings("unchecked") // Both values have one class there.
+    private static int compare(Object one, Object other) {
+        if (elements(one).isPresent()) {
+            return Arrays.compare(
+                    elements(one).orElseThrow().toArray(),
+                    elements(other).orElseThrow().toArray(),
+                    RecordCodecProperties::compare);
+        } else if (one instanceof ByteString bytes) {
+            return Arrays.compareUnsigned(bytes.toByteArray(), ((ByteString) other).toByteArray());
+        } else if (classOf(one) != classOf(other)) {
+            return classOf(one).getSimpleName().compareTo(classOf(other).getSimpleName());
+        } else if (one instanceof Message message) {
+            return compare(message.toByteString(), ((Message) other).toByteString());
+        } else if (one instanceof UUID) {
+            return one.toString().compareTo(other.toString());
+        }
+        return one instanceof Comparable
+                ? ((Comparable<Object>) one).compareTo(other)
+                : compare(ValueDrawer.fieldsOf(one), ValueDrawer.fieldsOf(other));
+    }
+}

@@ -1,0 +1,243 @@
+package org.kingcobra.formats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.SourceCodeInfo;
+import com.google.protobuf.DoubleValue;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import com.google.protobuf.Struct;
+import com.google.protobuf.UnknownFieldSet;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZonedDateTime;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Since;
+
+/** The types and values that the record codec refuses, and its memory for the largest requests. */
+class RecordCodecTest {
+    record WithSet(Set<String> field) {}
+
+    record WithMap(List<Map<String, String>> field) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // The codec must refuse it.
+    record WithBytes(byte[] field) {}
+
+    record WithObject(Optional<Object> field) {}
+
+    record WithInterface(Runnable field) {}
+
+    record WithClass(StringBuilder field) {}
+
+    record WithCollection(Collection<String> field) {}
+
+    record WithWildcard(List<?> field) {}
+
+    record WithVariable<T>(T field) {}
+
+    record WithZone(ZonedDateTime field) {}
+
+    record WithVoid(Void field) {}
+
+    record WithAnyMessage(Message field) {}
+
+    record WithDynamicMessage(DynamicMessage field) {}
+
+    record WithProtobufMap(Struct field) {}
+
+    record Inner(List<Optional<WithSet>> inner) {}
+
+    record NewFirst(@Since(2) int added, int field) {}
+
+    record NewRequired(@Since(2) Duration field) {}
+
+    record Endless<T>(Optional<Endless<List<T>>> field) {}
+
+    record WithEndless(Endless<String> endless) {}
+
+    enum NewConstantFirst {
+        @Since(2)
+        A,
+        B
+    }
+
+    enum NoConstants {}
+
+    sealed interface Open {}
+
+    static final class Mutable implements Open {}
+
+    sealed interface Twins {
+        record Case() implements Twins {}
+    }
+
+    record Case() implements Twins {}
+
+    static Stream<Arguments> refusedTypes() {
+        return Stream.of(
+                Arguments.of(
+                        WithSet.class,
+                        "WithSet.field has the type java.util.Set<java.lang.String>, whose order may differ"),
+                Arguments.of(WithMap.class, "WithMap.field has the type java.util.Map"),
+                Arguments.of(
+                        WithBytes.class, "WithBytes.field has the type byte[], which can be changed: use a ByteString"),
+                Arguments.of(WithObject.class, "WithObject.field has the type java.lang.Object"),
+                Arguments.of(WithInterface.class, "WithInterface.field has the type java.lang.Runnable"),
+                Arguments.of(WithClass.class, "WithClass.field has the type java.lang.StringBuilder"),
+                Arguments.of(WithCollection.class, "WithCollection.field has the type java.util.Collection"),
+                Arguments.of(WithWildcard.class, "WithWildcard.field has the type"),
+                Arguments.of(WithVariable.class, "WithVariable, which does not say what it holds"),
+                Arguments.of(WithZone.class, "WithZone.field has the type java.time.ZonedDateTime"),
+                Arguments.of(WithVoid.class, "WithVoid.field has the type java.lang.Void"),
+                Arguments.of(WithAnyMessage.class, "WithAnyMessage.field has the type"),
+                Arguments.of(WithDynamicMessage.class, "WithDynamicMessage.field has the type"),
+                Arguments.of(WithProtobufMap.class, "google.protobuf.Struct.fields is a map"),
+                Arguments.of(Inner.class, "WithSet.field"),
+                Arguments.of(NewFirst.class, "NewFirst.field follows a field of a later version"),
+                Arguments.of(NewRequired.class, "NewRequired.field is new in version 2"),
+                Arguments.of(WithEndless.class, "Endless.field"),
+                Arguments.of(NewConstantFirst.class, "NewConstantFirst"),
+                Arguments.of(NoConstants.class, "NoConstants"),
+                Arguments.of(Open.class, "Mutable, which is neither a record nor an enum"),
+                Arguments.of(Twins.class, "would travel under one number in Twins"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusedTypes")
+    void aTypeThatCannotBeDeterministicIsRefusedByName(Class<?> type, String expected) {
+        assertRefused(expected, () -> RecordCodec.of(type));
+    }
+
+    private static void assertRefused(String expected, Executable work) {
+        String message = String.valueOf(
+                assertThrows(IllegalArgumentException.class, work).getMessage());
+        assertTrue(message.contains(expected), message);
+    }
+
+    private static void assertNotEncoded(String expected, Object value) {
+        assertRefused(expected, () -> RecordCodec.ofValue(value).encode(value));
+    }
+
+    record Chain(Optional<Chain> next) {}
+
+    record Texts(List<String> texts) {}
+
+    @Test
+    @SuppressWarnings("NullAway") // The codec must refuse null.
+    void aValueWithoutOneEncodingIsRefused() {
+        assertNotEncoded("Texts.texts is null", new Texts(null));
+        assertNotEncoded("the list texts holds null", new Texts(Arrays.asList("a", null)));
+        assertNotEncoded("surrogate", new Texts(List.of("\ud800")));
+        assertNotEncoded("surrogate", StringValue.of("\ud800"));
+        assertNotEncoded("google.protobuf.DoubleValue.value is NaN", DoubleValue.of(Double.NaN));
+        assertNotEncoded("digits", BigInteger.TEN.pow(1_000));
+        assertNotEncoded(
+                "unknown fields",
+                Empty.newBuilder()
+                        .setUnknownFields(UnknownFieldSet.newBuilder()
+                                .mergeVarintField(1, 1)
+                                .build())
+                        .build());
+    }
+
+    @Test
+    void messagesNestThirtyTwoDeep() {
+        RecordCodec<Chain> codec = RecordCodec.of(Chain.class);
+        Chain deepest = Stream.iterate(new Chain(Optional.empty()), inner -> new Chain(Optional.of(inner)))
+                .skip(31)
+                .findFirst()
+                .orElseThrow();
+        ByteString bytes = codec.encode(deepest);
+
+        assertEquals(Optional.of(deepest), RecordCodecProperties.accepted(codec, bytes, 1));
+        assertEquals(Optional.empty(), RecordCodecProperties.accepted(codec, field(1, bytes), 1));
+        assertNotEncoded("at most 32 deep", new Chain(Optional.of(deepest)));
+    }
+
+    /** Each field has a cheap encoding for something that takes memory. The fuzzer uses this record too. */
+    record Bulk(
+            List<Long> numbers,
+            List<Chain> chains,
+            List<BigInteger> integers,
+            List<BigDecimal> decimals,
+            Optional<SourceCodeInfo> generated,
+            List<LocalDate> dates,
+            List<Bulk> nested,
+            List<Fork> forks,
+            @Since(2) List<Optional<Duration>> added) {}
+
+    sealed interface Fork {}
+
+    record Plain(char character, double real, UUID id) implements Fork {}
+
+    enum Listed implements Fork {
+        OLD,
+        @Since(2)
+        NEW
+    }
+
+    private static ByteString field(int number, ByteString content) {
+        return UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(number, content)
+                .build()
+                .toByteString();
+    }
+
+    private static ByteString repeated(ByteString bytes, int count) {
+        return ByteString.copyFrom(
+                ByteString.copyFrom(Collections.nCopies(count, bytes)).toByteArray());
+    }
+
+    static Stream<Arguments> largeRequests() {
+        int most = RecordCodec.REQUEST_VALUES_MAX - 100;
+        ByteString ones = ByteString.copyFromUtf8("\1".repeat(Limits.ENVELOPE_BYTES_MAX));
+        ByteString deep = field(1, ones.substring(0, most / 2));
+        for (int i = 0; i < 30; i++) {
+            deep = field(7, deep);
+        }
+        return Stream.of(
+                Arguments.of("a length beyond the end", ByteString.fromHex("1affffffff07")),
+                Arguments.of("packed numbers", field(1, ones)),
+                Arguments.of("empty records", repeated(field(2, ByteString.EMPTY), most / 2)),
+                Arguments.of("records with many absent fields", repeated(field(7, ByteString.EMPTY), 2_000_000)),
+                Arguments.of("integers with exponents", repeated(field(3, ByteString.copyFromUtf8("1E+999")), most)),
+                Arguments.of("decimals with exponents", repeated(field(4, ByteString.copyFromUtf8("1E+999")), most)),
+                Arguments.of("generated messages", field(5, repeated(field(1, ByteString.EMPTY), most))),
+                Arguments.of("packed numbers in a generated message", field(5, field(1, field(1, ones)))),
+                Arguments.of("dates", repeated(field(6, ByteString.copyFromUtf8("2030-12-31")), most)),
+                Arguments.of("deep nesting", deep));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("largeRequests")
+    @org.junit.jupiter.api.Tag("full")
+    void noRequestAllocatesMoreThanSixtyFourMegabytes(String kind, ByteString bytes) {
+        RecordCodec<Bulk> codec = RecordCodec.of(Bulk.class);
+        long allocated = RecordCodecProperties.allocatedBytes(
+                () -> RecordCodecProperties.accepted(codec, bytes, 2).isPresent());
+
+        assertTrue(allocated <= 64 << 20, () -> allocated + " bytes were allocated for " + kind);
+    }
+}

@@ -1,0 +1,45 @@
+package org.kingcobra.formats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.tools.ToolProvider;
+import org.kingcobra.bft.schema.Since;
+
+/** Compiles sources that a test has made, against the library alone. */
+public final class SourceCompiler {
+    private SourceCompiler() {}
+
+    /** Writes the sources, which are keyed by binary name, and their classes into a folder. Returns the folder. */
+    public static Path compile(Path folder, Map<String, String> sources) throws IOException {
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-nowarn", "-encoding", "UTF-8", "-d", folder.toString()));
+        arguments.addAll(List.of("-cp", locationOf(Since.class) + File.pathSeparator + locationOf(ByteString.class)));
+        for (Map.Entry<String, String> source : sources.entrySet()) {
+            Path file = folder.resolve(source.getKey().replace('.', '/') + ".java");
+            Files.createDirectories(file.getParent());
+            arguments.add(Files.writeString(file, source.getValue()).toString());
+        }
+        ByteArrayOutputStream messages = new ByteArrayOutputStream();
+        int status =
+                ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new));
+        assertEquals(0, status, () -> messages.toString(StandardCharsets.UTF_8));
+        return folder;
+    }
+
+    /** The jar or folder of a class. */
+    static Path locationOf(Class<?> type) {
+        return Path.of(URI.create(
+                type.getProtectionDomain().getCodeSource().getLocation().toString()));
+    }
+}
