@@ -14,7 +14,7 @@ public final class ServiceExceptions implements Check {
     private static final int FRAMES_MAX = 12;
     /** The packages of the code that calls services and tests. Their frames end a stack. */
     private static final List<String> CALLERS =
-            List.of("org.kingcobra.bft.internal.execution.", "org.kingcobra.sim.service.ServiceOracle");
+            List.of("org.kingcobra.bft.internal.execution.", "org.kingcobra.sim.service.");
 
     private final Predicate<Throwable> isExpected;
     private final Violations findings;

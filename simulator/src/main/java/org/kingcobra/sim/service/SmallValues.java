@@ -2,6 +2,7 @@ package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
+import org.kingcobra.bft.schema.Shape.Field;
 import org.kingcobra.bft.schema.Shape.Generated;
 import org.kingcobra.bft.schema.Shape.ListOf;
 import org.kingcobra.bft.schema.Shape.OptionalOf;
@@ -38,12 +40,14 @@ final class SmallValues {
     private static final int DEPTH_MAX = 12;
     private static final int TRIES_PER_RECORD = 100;
     private static final int REFUSALS_MAX = 2_000;
-    private static final int RECENT_ANSWERS = 4;
+    private static final int RECENT_ANSWERS = 8;
+
+    private record Part(String subject, Object value) {}
 
     private final RandomStream random;
     private final List<ClientId> clients;
     private final long nowMicros;
-    private final List<Object> seen = new ArrayList<>();
+    private final List<Part> seen = new ArrayList<>();
     private int refusals;
 
     SmallValues(RandomStream random, List<ClientId> clients, long nowMicros, List<Object> answers) {
@@ -51,23 +55,32 @@ final class SmallValues {
         this.clients = clients;
         this.nowMicros = nowMicros;
         answers.subList(Math.max(0, answers.size() - RECENT_ANSWERS), answers.size())
-                .forEach(this::see);
+                .forEach(answer -> see("", answer));
     }
 
-    private void see(Object value) {
+    private void see(String name, Object value) {
         if (value instanceof List<?> list) {
-            list.forEach(this::see);
+            list.forEach(element -> see(name, element));
         } else if (value instanceof Optional<?> optional) {
-            optional.ifPresent(this::see);
+            optional.ifPresent(element -> see(name, element));
         } else {
-            seen.add(value);
+            seen.add(new Part(name, value));
             if (value instanceof Record
                     && value.getClass().getTypeParameters().length == 0
                     && RecordCodec.ofValue(value).shape() instanceof Struct struct
                     && !struct.isBox()) {
-                struct.fields().forEach(field -> see(field.accessor().apply(value)));
+                String owner = struct.type().getSimpleName();
+                struct.fields()
+                        .forEach(field ->
+                                see(subject(owner, field), field.accessor().apply(value)));
             }
         }
+    }
+
+    /** What a field is about. It is {@code hold} for {@code Hold.id}, and for any field named {@code hold} or {@code holdId}. */
+    private static String subject(String owner, Field field) {
+        return Ascii.toLowerCase(
+                field.name().equals("id") ? owner : field.name().replaceFirst("Id$", ""));
     }
 
     Object draw(Shape shape) {
@@ -75,8 +88,20 @@ final class SmallValues {
     }
 
     private Object draw(Shape shape, int depth) {
-        List<Object> known = seen.stream().filter(value -> fits(shape, value)).toList();
-        return !known.isEmpty() && random.below(2) == 0 ? random.pick(known) : fresh(shape, depth);
+        return draw("", shape, depth);
+    }
+
+    /** It most often takes a part of an answer that is about the same subject, and sometimes any part of the right type. */
+    private Object draw(String subject, Shape shape, int depth) {
+        List<Part> fitting =
+                seen.stream().filter(part -> fits(shape, part.value())).toList();
+        List<Part> alike = fitting.stream()
+                .filter(part -> !subject.isEmpty() && part.subject().equals(subject))
+                .toList();
+        if (!alike.isEmpty() && random.below(3) > 0) {
+            return random.pick(alike).value();
+        }
+        return !fitting.isEmpty() && random.below(3) == 0 ? random.pick(fitting).value() : fresh(shape, depth);
     }
 
     /** Whether a part of an answer can stand for a shape. Names and ids have these types. */
@@ -154,7 +179,8 @@ final class SmallValues {
             try {
                 return struct.constructor()
                         .apply(struct.fields().stream()
-                                .map(field -> draw(field.shape(), depth + 1))
+                                .map(field ->
+                                        draw(subject(struct.type().getSimpleName(), field), field.shape(), depth + 1))
                                 .toArray());
             } catch (RuntimeException refused) {
                 if (++refusals > REFUSALS_MAX || tries == TRIES_PER_RECORD) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,11 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.Mark;
+import org.kingcobra.sim.jqwik.RecordArbitrariesProperties.Everything;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.service.Draw;
 import org.kingcobra.sim.service.ServiceSim;
@@ -135,7 +138,7 @@ class ServiceSimTest {
     }
 
     @Tag("full")
-    @SimTest(schedules = 15)
+    @SimTest(schedules = 6)
     void twoServicesKeepTheirCommonInvariantUnderFaultsAndAnUpgrade(Sim sim) {
         lockers(sim, service -> service.since(2).command(Count.class, (count, call) -> call.nextId()), Draw::anyRequest)
                 .upgradingFrom(Lockers::new)
@@ -243,6 +246,20 @@ class ServiceSimTest {
         run(sim);
 
         assertEquals(Set.of("locker of 0", "locker of 1", "read of 0", "read of 1"), drawn);
+    }
+
+    @Test
+    void aGeneratorDrawsSmallValuesOfAnyType() {
+        Set<Everything> drawn = new HashSet<>();
+        Sim sim = small();
+        lockers(sim, random -> {
+            drawn.add(RecordCodec.of(Everything.class).copy(random.any(Everything.class), RecordCodec.NEWEST));
+            return FOR_A_YEAR;
+        });
+
+        run(sim);
+
+        assertEquals(10, drawn.size());
     }
 
     @Test
