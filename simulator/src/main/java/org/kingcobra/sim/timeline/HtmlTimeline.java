@@ -44,7 +44,7 @@ public final class HtmlTimeline {
             .lines { display: block; margin: 2px 0 4px; color: var(--ink); font: 11px/1.5 ui-monospace, monospace; }
             .lines span { display: block; padding-left: 2ch; text-indent: -2ch; white-space: pre-wrap; }
             tr.violates .lines { font-size: 12px; }
-            #violation { outline: 0; scroll-margin: 40vh 0 10vh; }
+            #violation { outline: 0; }
             .orders { color: var(--order); } .changes-leader { color: var(--change); } .executes { color: var(--execute); }
             .asks { color: var(--ask); } .fails { color: var(--fail); font-weight: 600; }
             .reports { color: var(--report); font-weight: 600; }
@@ -99,7 +99,7 @@ public final class HtmlTimeline {
         legend();
         page.append("</header>\n<table style=\"min-width:")
                 .append(TIME_WIDTH
-                        + IntStream.range(0, timeline.nodes()).map(this::width).sum())
+                        + IntStream.range(0, columns()).map(this::width).sum())
                 .append("px\">\n");
         heads();
         rows();
@@ -135,7 +135,11 @@ public final class HtmlTimeline {
 
     private void heads() {
         page.append("<thead><tr><th class=\"time\">time</th>");
-        for (int node = 0; node < timeline.nodes(); node++) {
+        for (int node = 0; node < columns(); node++) {
+            if (isShared(node)) {
+                page.append("<th>clients</th>");
+                continue;
+            }
             page.append(bands.isByzantine(node) ? "<th class=\"faulty\"" : "<th")
                     .append(timeline.showsOperations() ? " style=\"width:" + width(node) + "px\">" : ">")
                     .append(NodeNames.node(node, report.scenario().replicas()))
@@ -144,8 +148,17 @@ public final class HtmlTimeline {
         page.append("</tr></thead>\n<tbody>\n");
     }
 
+    private int columns() {
+        return timeline.showsOperations() ? report.scenario().replicas() + 1 : timeline.nodes();
+    }
+
+    /** Whole operations need a wide column, so all clients then share one. */
+    private boolean isShared(int node) {
+        return timeline.showsOperations() && node >= report.scenario().replicas();
+    }
+
     private int width(int node) {
-        return timeline.showsOperations() && node >= report.scenario().replicas() ? RECORDS_WIDTH : NODE_WIDTH;
+        return isShared(node) ? RECORDS_WIDTH : NODE_WIDTH;
     }
 
     private void rows() {
@@ -171,10 +184,9 @@ public final class HtmlTimeline {
         boolean isFirstViolation = !hasShownViolation && style.equals(style(Kind.VIOLATES));
         hasShownViolation |= isFirstViolation;
         page.append("<td colspan=\"")
-                .append(timeline.nodes())
-                .append("\">")
+                .append(columns())
                 // A browser scrolls to the element that has the focus, so the page needs no script.
-                .append(isFirstViolation ? "<span id=\"violation\" tabindex=\"-1\" autofocus></span>" : "")
+                .append(isFirstViolation ? "\" id=\"violation\" tabindex=\"-1\" autofocus>" : "\">")
                 .append(withLines(text))
                 .append("</td></tr>\n");
     }
@@ -182,8 +194,9 @@ public final class HtmlTimeline {
     private void narrow(TimelineRow row) {
         page.append("<tr>");
         time(row.first().atMicros());
-        for (int node = 0; node < timeline.nodes(); node++) {
-            List<String> ails = bands.at(node, row.first().atMicros());
+        for (int node = 0; node < columns(); node++) {
+            List<String> ails =
+                    isShared(node) ? List.of() : bands.at(node, row.first().atMicros());
             page.append("<td");
             if (!ails.isEmpty()) {
                 page.append(" class=\"ails\" title=\"")
@@ -192,7 +205,9 @@ public final class HtmlTimeline {
             }
             page.append('>');
             int seen = node;
-            row.moments().stream().filter(moment -> moment.node() == seen).forEach(this::words);
+            row.moments().stream()
+                    .filter(moment -> Math.min(moment.node(), columns() - 1) == seen)
+                    .forEach(this::words);
             page.append("</td>");
         }
         page.append("</tr>\n");
@@ -204,8 +219,14 @@ public final class HtmlTimeline {
                 .append("\" title=\"")
                 .append(NodeNames.time(moment.atMicros()))
                 .append("\">")
-                .append(withLines(moment.what()))
+                .append(withLines((isShared(moment.node()) ? client(moment.node()) + " " : "") + moment.what()))
                 .append("</span>");
+    }
+
+    /** The client that sets a service up follows those of the load. */
+    private String client(int node) {
+        int replicas = report.scenario().replicas();
+        return node - replicas == report.scenario().load().clients() ? "the operator" : NodeNames.node(node, replicas);
     }
 
     /** The first line as text, and the others in a block below it. */
