@@ -132,6 +132,7 @@ class OpenFilesIT {
         Process replica = start(LoneReplica.class, folder);
         try (Client honest = Clients.connect(config, Identities.generate());
                 Closer closer = Closer.create()) {
+            honest.awaitConnected();
             List<Intruder> idle = new ArrayList<>();
             await().atMost(AttackedGroup.TIMEOUT)
                     .pollInSameThread()
