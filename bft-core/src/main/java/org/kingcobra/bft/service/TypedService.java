@@ -48,6 +48,9 @@ final class TypedService implements Dispatcher {
     private static final int DENSE_REQUEST_BYTES = 1 << 17;
 
     private static final int REQUEST_STEPS = 64;
+    /** A request that does not decode has made several exceptions with their stack traces. */
+    private static final int MALFORMED_STEPS = 512;
+
     private static final int STEPS_PER_DENSE_BYTE = 2;
     /** One clock reading begins no further timer after this much work, and likewise no further lapse. */
     private static final long DUE_STEPS_MAX = 1 << 21;
@@ -224,6 +227,7 @@ final class TypedService implements Dispatcher {
         try {
             decoded = handler.declaration().type().decodeRequest(request.body(), state.version());
         } catch (MalformedStateException e) {
+            work().spend(MALFORMED_STEPS);
             return Reply.malformed("expected a valid " + request.name() + " as version " + state.version() + " of "
                     + state.space().name() + " has it, in its canonical encoding");
         }
