@@ -155,8 +155,8 @@ final class Registry {
         Digest digest(Origin origin) {
             if (!envelope.equals(origin.envelope())) { // The operations of one envelope share the object.
                 digest = Digest.of(origin.envelope());
-                envelope = origin.envelope();
             }
+            envelope = origin.envelope(); // A later batch has an equal copy, which must be compared only once.
             return digest;
         }
     }

@@ -3,6 +3,7 @@ package org.kingcobra.request;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.kingcobra.bft.RefusedException;
@@ -26,16 +27,21 @@ import org.kingcobra.request.RequestService.RequestReplied;
 final class Requests {
     private static final long MICROS_PER_MILLI = 1_000;
 
+    /** The cost of looking up one provider's sanction and load. A type with all offers still fits one command. */
+    private static final int CANDIDATE_STEPS = 64;
+
     private record RequestDeadline(RequestId request) {}
 
     /** An offer, and how many requests its provider has open. */
     private record Candidate(int openRequests, ServiceOffer offer) {}
 
+    private final Definition service;
     private final RequestBook book;
     private final Registry registry;
     private final Predicate<ClientId> isRefused;
 
     Requests(Definition service, RequestBook book, Registry registry, Predicate<ClientId> isRefused) {
+        this.service = service;
         this.book = book;
         this.registry = registry;
         this.isRefused = isRefused;
@@ -108,8 +114,11 @@ final class Requests {
 
     /** Among the providers that may serve this buyer at this price: the one with the fewest open requests, then the senior. */
     private Optional<ServiceOffer> route(PurchaseOrder order, ClientId buyer) {
-        return registry.offersOf(order.type())
+        List<ServiceOffer> atThisPrice = registry.offersOf(order.type())
                 .filter(offer -> offer.price() == order.price())
+                .toList();
+        service.spend((long) CANDIDATE_STEPS * atThisPrice.size());
+        return atThisPrice.stream()
                 .filter(offer -> !offer.provider().equals(buyer) && !isRefused.test(offer.provider()))
                 .map(offer -> new Candidate(book.countOpenAt(offer.provider()), offer))
                 .min(Comparator.comparingInt(Candidate::openRequests)

@@ -96,6 +96,19 @@ class CrowdTest {
         assertTrue(offers.stream().anyMatch(offer -> offer.provider().equals(SIMON.id())));
     }
 
+    /** The work of choosing among them must fit into one command. The offers fill several pages, too. */
+    @Test
+    void aCrowdThatTakesAllOffersForOneTypeKeepsNobodyFromOrderingIt() {
+        bench.crowd(MarketLimits.OFFERS - 1, (somebody, i) -> done(somebody.offer(HAIRCUT, "cut", 30, 0)));
+        MarketClient bella = bench.client(BELLA);
+        PurchaseOrder order = new PurchaseOrder(
+                bench.nextId(BELLA), HAIRCUT, Optional.empty(), 30, coins(1, 3), 0, ByteString.EMPTY, Optional.empty());
+        assertEquals(SALLY.id(), done(bella.request(order)).provider());
+        assertEquals(
+                MarketLimits.OFFERS,
+                done(bella.offers(HAIRCUT)).stream().distinct().count());
+    }
+
     @Test
     void requestsThatCostNothingMakeRoomForOneThatIsPaid() {
         fill();

@@ -100,6 +100,7 @@ public final class MarketCosts {
             })
             .add("order for 256 coins", replica -> {
                 sellers(replica);
+                asked(replica, BOB, 1, i -> new RegisterOffer(new TypeId(TYPE), "offer", 256, 0, Optional.empty()));
                 ByteString mint = LedgerCommands.mint(1, 256 * 256, EVE.id());
                 replica.execute(MINT, Ledger.TAG, mint);
                 return commands(256, i -> order(i, 256, ByteString.EMPTY));
