@@ -176,7 +176,9 @@ final class MarketBench {
     void refused(Enum<?> reason, Supplier<? extends CompletableFuture<? extends Answer<?>>> command) {
         SortedMap<String, Digest> before = roots();
         int eventsBefore = harness.events().size();
-        Answer<?> answer = command.get().join();
+        CompletableFuture<? extends Answer<?>> sent = command.get();
+        assertTrue(sent.isDone(), "expected a refusal at once");
+        Answer<?> answer = sent.join();
         assertEquals(Statuses.of(reason), answer.status(), answer.explanation());
         assertEquals(before, roots());
         assertEquals(eventsBefore, harness.events().size());
