@@ -74,7 +74,7 @@ class QueueTest {
     @Test
     void aLeaseThatLapsedButWasNotYetSweptTakesNoAcknowledgement() {
         int each = MarketLimits.CLAIMS_PER_CLIENT;
-        int queues = 8; // Their leases end together, and need more work than one clock reading may do.
+        int queues = 16; // Their leases end together, and need more work than one clock reading may do.
         for (int i = 0; i < queues; i++) {
             Identity worker = i == queues - 1 ? BORIS : ServiceHarness.identity("worker " + i);
             done(bella.create("work" + i, each));

@@ -21,13 +21,16 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService.RequestExpired;
 import org.kingcobra.request.RequestService.RequestReplied;
@@ -72,29 +75,48 @@ class RequestLifeTest {
 
     @Test
     void whatOneAdvanceOfTimeLeavesOverdueTakesNoReplyAndComesBackByAnybodysCommandOrTheNextAdvance() {
-        done(bench.client(SIMON).offer(HAIRCUT, "simons-salon", 10, HOUR));
-        bench.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(10, 256, BELLA.id()));
-        bench.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(10, 256, BORIS.id()));
-        List<ServiceRequest> open = new ArrayList<>();
-        for (int i = 0; i < 512; i++) {
-            Identity buyer = i < 256 ? BELLA : BORIS;
-            open.add(done(bench.client(buyer).request(bench.haircut(buyer, SIMON, coins(21 + i, 1)))));
-        }
+        List<ServiceRequest> open = manyPaidRequests();
         bench.harness.advanceTo(START + HOUR);
         List<ServiceRequest> left =
                 open.stream().filter(one -> bench.request(one.id()).isOpen()).toList();
         assertTrue(left.size() > 1 && left.size() < open.size(), () -> left.size() + " are left");
         bench.refused(
                 MarketStatus.DEADLINE_PASSED,
-                () -> bench.client(SIMON).reply(left.get(0).id(), 10, bytes("late")));
+                () -> bench.client(left.get(0).provider().equals(SIMON.id()) ? SIMON : SALLY)
+                        .reply(left.get(0).id(), 10, bytes("late")));
         done(bench.harness.execute(
                 SALLY,
                 Ledger.TAG,
                 LedgerCommands.refund(RequestService.escrow(left.get(0).id()))));
         assertEquals(RequestState.EXPIRED, bench.request(left.get(0).id()).state());
-        bench.harness.advanceTo(START + HOUR + 1);
-        assertEquals(512, bench.witness().heard(RequestExpired.class).size());
+        int inOneAdvance = open.size() - left.size();
+        for (int i = 1; i <= 1 + left.size() / inOneAdvance; i++) {
+            bench.harness.advanceTo(START + HOUR + i);
+        }
+        assertEquals(open.size(), bench.witness().heard(RequestExpired.class).size());
         assertEquals(0, bench.ledger().supply().escrowed());
+    }
+
+    /** Fills the books of two providers with requests of one deadline: more than one clock reading can end. */
+    private List<ServiceRequest> manyPaidRequests() {
+        done(bench.client(SIMON).offer(HAIRCUT, "simons-salon", 10, HOUR));
+        done(bench.client(SALLY).offer(HAIRCUT, "sallys-salon", 10, HOUR));
+        int each = MarketLimits.OPEN_REQUESTS_PER_BUYER;
+        List<ServiceRequest> open = new ArrayList<>();
+        while (open.size() < 2 * MarketLimits.OPEN_REQUESTS_PER_PROVIDER) {
+            Identity buyer = ServiceHarness.identity("buyer " + open.size());
+            Identity provider = open.size() < MarketLimits.OPEN_REQUESTS_PER_PROVIDER ? SIMON : SALLY;
+            done(new MacClient(bench.harness.client(MINT)).mint(10, each, buyer.id()));
+            List<PurchaseOrder> orders = coins(21 + open.size(), each).stream()
+                    .map(coin -> bench.haircut(buyer, provider, List.of(coin)))
+                    .toList();
+            bench.harness.executeTogether(
+                    buyer,
+                    NamedRequest.TAG,
+                    orders.stream().map(NamedRequest::payloadOf).toList());
+            orders.forEach(order -> open.add(bench.request(new RequestId(buyer.id(), order.message()))));
+        }
+        return open;
     }
 
     @Test
