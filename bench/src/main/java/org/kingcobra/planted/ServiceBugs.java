@@ -48,6 +48,20 @@ final class ServiceBugs {
                         "what a client did that lost its place to others can be done once more",
                         in("ClientWindows", "anybody.raiseFloor(drop(silent));", "drop(silent);")),
                 bug(
+                        "forgotten-instance-acts-again",
+                        "an instance that lost its place to another of its key can execute its operations again",
+                        in(
+                                "ClientWindows",
+                                "return drop(Collections.min(windowsOf(key), SILENT_FIRST));",
+                                "return 0 * drop(Collections.min(windowsOf(key), SILENT_FIRST));")),
+                bug(
+                        "instances-share-a-window",
+                        "all instances of a key have one floor and one set of numbers",
+                        in(
+                                "BatchExecution",
+                                "windows.open(envelope.sender());",
+                                "windows.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()));")),
+                bug(
                         "validity-of-now",
                         "a batch is judged by the state of now, not by that of a window before it",
                         in(

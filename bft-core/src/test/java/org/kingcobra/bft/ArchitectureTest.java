@@ -107,7 +107,7 @@ class ArchitectureTest {
             Map.entry(ROOT + ".service", "bft schema state"),
             Map.entry(ROOT + ".testing", "bft crypto engine execution order schema service state wire"),
             Map.entry(ROOT + ".time", "bft schema service state"),
-            Map.entry(ROOT + ".idempotency", "bft schema service state wire"),
+            Map.entry(ROOT + ".idempotency", "bft schema service state"),
             Map.entry(ROOT + ".metrics", "bft"),
             Map.entry(ROOT + ".verify", "bft crypto execution membership wire"),
             Map.entry(INTERNAL + ".wire", ""),

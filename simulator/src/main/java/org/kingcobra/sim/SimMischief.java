@@ -148,11 +148,13 @@ final class SimMischief {
         sendToAll(signed(first, Math.min(first, floor), operations));
     }
 
+    /** A crowd has new keys, or consists of new instances of one key. An old envelope follows it. */
     private void comeAsMany(List<RequestedOperation> operations) {
+        boolean isOwnKey = random().below(2) == 0;
         for (int copy = 0; copy < COPIES / 2; copy++) {
-            boolean isOwnKey = copy % 2 == 1; // A crowd has new keys, and new instances of one key.
+
             Identity stranger = isOwnKey ? role.identity() : world.stranger();
-            instance++;
+            instance = random().nextLong();
             long number = world.freshOperation(stranger.id()) + random().below(GAP_MAX);
             sendToAll(signed(stranger, number, number, operations));
         }

@@ -22,6 +22,6 @@ public enum ClientFaultKind {
     ABSURD_NUMBERS,
     /** Uses numbers beyond its window. */
     FAR_AHEAD,
-    /** Asks under many new keys, and as many new instances of its own key, so that others lose their places. */
+    /** Asks under many new keys, or as many new instances of its own key, so that others lose their places. */
     CROWD
 }
