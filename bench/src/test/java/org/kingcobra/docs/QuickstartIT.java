@@ -92,6 +92,18 @@ class QuickstartIT {
     }
 
     @Test
+    void theReadmeShowsTheSimulationTestInTenLines() throws IOException {
+        List<String> test =
+                Files.readAllLines(Path.of("src/test/java/org/kingcobra/shop/InventorySimTest.java")).stream()
+                        .dropWhile(line -> !line.contains("@SimTest"))
+                        .takeWhile(line -> !line.equals("}"))
+                        .map(line -> line.replaceFirst("^    ", ""))
+                        .toList();
+        assertTrue(test.size() > 1 && test.size() <= 10);
+        assertTrue(Collections.indexOfSubList(Files.readAllLines(Path.of("../README.md")), test) >= 0);
+    }
+
+    @Test
     void theDocumentsShowThisCode() throws IOException {
         assertShown("quickstart", "../README.md");
         assertShown("state machine", "../docs/how-to/write-a-service.md");

@@ -73,12 +73,12 @@ class SimulationTest {
     // end
 
     @Test
-    void theReadmeShowsThisCode() throws IOException {
+    void theGuideShowsThisCode() throws IOException {
         Path module = Path.of("").toAbsolutePath();
-        List<String> readme = Files.readAllLines(module.resolveSibling("README.md"));
+        List<String> guide = Files.readAllLines(module.resolveSibling("docs/how-to/test-a-service.md"));
         List<String> source =
                 Files.readAllLines(module.resolve("src/test/java/org/kingcobra/docs/SimulationTest.java"));
-        List<String> behind = readme.subList(readme.indexOf("## Test your own service"), readme.size());
+        List<String> behind = guide.subList(guide.indexOf("## Test a state machine"), guide.size());
         List<String> afterwards = afterNextBlock(behind);
         assertEquals(tested(source, "simulation"), shown(behind));
         assertEquals(tested(source, "property"), shown(afterwards));
@@ -86,12 +86,12 @@ class SimulationTest {
         assertTrue(shown(behind).size() <= 10, "ten lines are read");
     }
 
-    private static List<String> afterNextBlock(List<String> readme) {
-        return readme.subList(readme.indexOf("```") + 1, readme.size());
+    private static List<String> afterNextBlock(List<String> guide) {
+        return guide.subList(guide.indexOf("```") + 1, guide.size());
     }
 
-    private static List<String> shown(List<String> readme) {
-        return readme.subList(readme.indexOf("```java") + 1, readme.indexOf("```"));
+    private static List<String> shown(List<String> guide) {
+        return guide.subList(guide.indexOf("```java") + 1, guide.indexOf("```"));
     }
 
     private static List<String> tested(List<String> source, String part) {
