@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Type;
 import java.util.Optional;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.MalformedStateException;
 
 /**
  * A typed request as it travels: the payload of an operation with the tag {@link #TAG}. {@link Client#call} does all of
@@ -51,24 +50,15 @@ public record NamedRequest(String name, ByteString body) {
 
     /** Empty for bytes that are no named request. */
     public static Optional<NamedRequest> decode(ByteString payload) {
-        try {
-            return Optional.of(CODEC.decodeRequest(payload, RecordCodec.NEWEST));
-        } catch (MalformedStateException e) {
-            return Optional.empty();
-        }
+        return CODEC.tryDecode(payload);
     }
 
     /** The request that a payload holds, if it is a valid one of this class. */
     public static <T> Optional<T> decode(ByteString payload, Class<T> type) {
         RecordCodec<T> codec = RecordCodec.of(type);
-        Optional<NamedRequest> named = decode(payload).filter(request -> request.name.equals(codec.name()));
-        try {
-            return named.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(codec.decodeRequest(named.get().body, RecordCodec.NEWEST));
-        } catch (MalformedStateException e) {
-            return Optional.empty();
-        }
+        return decode(payload)
+                .filter(request -> request.name.equals(codec.name()))
+                .flatMap(request -> codec.tryDecode(request.body));
     }
 
     /** The codec of the answers to a class of requests. */

@@ -8,6 +8,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -212,6 +213,15 @@ public final class RecordCodec<T> implements Codec<T> {
             throw new MalformedStateException("expected a " + name + ": " + e.getMessage(), e);
         }
         throw new MalformedStateException("expected the canonical encoding of a " + name);
+    }
+
+    /** As {@link #decodeRequest} with every field, for a document from anybody. It is empty for bytes that hold no value. */
+    public Optional<T> tryDecode(ByteString bytes) {
+        try {
+            return Optional.of(decodeRequest(bytes, NEWEST));
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
     }
 
     @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
