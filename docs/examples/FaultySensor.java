@@ -26,21 +26,16 @@ public class FaultySensor {
                     CloseRule.WHEN_COMPLETE,
                     1);
             FusionClient owner = new FusionClient(group.client(Identities.generate()));
-            FusionConfig channel = owner.create("hall", rules).join().value().orElseThrow();
+            FusionConfig channel = owner.create("hall", rules).join().orThrow();
 
             for (int i = 0; i < names.length; i++) {
                 devices.get(i)
                         .submit(channel, new Reading(1, degrees[i] - 2, degrees[i] + 2))
-                        .join();
+                        .join()
+                        .orThrow();
             }
 
-            ClosedRound round = owner.round("hall", 1)
-                    .join()
-                    .value()
-                    .orElseThrow()
-                    .get(0)
-                    .round()
-                    .orElseThrow();
+            ClosedRound round = owner.round("hall", 1).join().orThrow();
             if (round.result() instanceof FusionResult.Fused fused) {
                 System.out.println(fused.bounds().lo() + " to " + fused.bounds().hi()); // prints: 19 to 22
                 System.out.println(names[fused.accused().get(0).sensor()]); // prints: south

@@ -13,7 +13,6 @@ import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
-import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.mac.LedgerStatus;
 
 /** Every service's statuses have names, and no two services share a code: else a reply would show the name of another's. */
@@ -29,7 +28,7 @@ class StatusCatalogueTest {
                 }
             }
         }
-        for (Status status : new Status[] {LedgerStatus.DOUBLE_SPEND, FusionStatus.UNKNOWN_CHANNEL}) {
+        for (Status status : new Status[] {LedgerStatus.DOUBLE_SPEND}) {
             assertEquals(status, Statuses.of(Reply.ended(status, ByteString.EMPTY)));
         }
     }

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.CloseRule;
-import org.kingcobra.fusion.service.FusionAnswer;
-import org.kingcobra.fusion.service.FusionAnswer.RoundAnswer;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.fusion.service.SignedReading;
@@ -59,7 +59,7 @@ final class SensorAct {
                         field.sensors().size(), field.rounds().size(), field.origin());
         List<Long> rounds =
                 LongStream.rangeClosed(1, field.rounds().size()).boxed().toList();
-        FusionAnswer<List<RoundAnswer>> closed = await(owner.close(CHANNEL, rounds));
+        Answer<List<RoundAnswer>> closed = await(owner.close(CHANNEL, rounds));
         closed.value().orElseThrow().forEach(this::tell);
         for (int sensor = 0; sensor < field.sensors().size(); sensor++) {
             if (scene.cast().does(field.sensors().get(sensor), Cast.Lie.SENSOR_EQUIVOCATES)) {
@@ -82,7 +82,7 @@ final class SensorAct {
                 scene.company().id(buyer),
                 config,
                 off(LIE_ROUND, truth, field.bias()));
-        Reply reply = await(new FusionClient(scene.client(buyer)).show(told));
+        Answer<Done> reply = await(new FusionClient(scene.client(buyer)).show(told));
         scene.story()
                 .tell(
                         "%-9s was told something else by %s, and shows it: %s",

@@ -168,8 +168,8 @@ final class ServiceBugs {
                         "a reading counts although it was signed under other rules",
                         new Edit(
                                 "org.kingcobra.fusion.service.Readings",
-                                "if (!submission.getRules().equals(channel.digest().bytes())) {",
-                                "if (submission.getRules().isEmpty()) {")),
+                                "submission.rules().equals(channel.digest())",
+                                "!submission.rules().bytes().isEmpty()")),
                 bug(
                         "price-not-kept-until-the-deadline",
                         "the price of a request goes back to its buyer when time next advances",

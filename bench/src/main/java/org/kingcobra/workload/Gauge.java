@@ -1,14 +1,19 @@
 package org.kingcobra.workload;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Interval;
-import org.kingcobra.fusion.service.FusionCommands;
 import org.kingcobra.fusion.service.FusionConfig;
-import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Size;
@@ -42,12 +47,12 @@ final class Gauge extends ServiceUser {
             return envelope;
         }
         if (me == OWNER && hasNotBegun()) {
-            ask(envelope, FusionCommands.create(config.channel(), config.rules()));
+            ask(envelope, new CreateChannel(config.channel(), config.rules()));
             isOpen = true;
         }
         if (!isOpen) {
             waits = true;
-            ask(envelope, FusionService.TAG, FusionCommands.getChannel(config.channel()), reply -> {
+            ask(envelope, NamedRequest.TAG, NamedRequest.payloadOf(new GetChannel(config.channel())), reply -> {
                 waits = false;
                 isOpen = reply.isDone();
             });
@@ -55,23 +60,23 @@ final class Gauge extends ServiceUser {
         }
         int count = 1 + random.below(size.together());
         while (envelope.size() < count && !isDone()) {
-            ask(envelope, random.below(ONE_IN_ASKS) == 0 ? inquiry() : FusionCommands.submit(config, readings()));
+            ask(envelope, random.below(ONE_IN_ASKS) == 0 ? inquiry() : new SubmitReadings(config, readings()));
         }
         return envelope;
     }
 
-    private void ask(List<RequestedOperation> envelope, ByteString command) {
-        ask(envelope, FusionService.TAG, command, Reader.NONE);
+    private void ask(List<RequestedOperation> envelope, Request<?> request) {
+        ask(envelope, NamedRequest.TAG, NamedRequest.payloadOf(request), Reader.NONE);
     }
 
-    private ByteString inquiry() {
+    private Request<?> inquiry() {
         long earlier = 1L + random.below((int) round);
         if (me == OWNER && random.below(2) == 0) {
-            return FusionCommands.close(config.channel(), List.of(earlier));
+            return new CloseRounds(config.channel(), List.of(earlier));
         }
         return random.below(2) == 0
-                ? FusionCommands.getRounds(config.channel(), List.of(earlier), true)
-                : FusionCommands.getEvidence(config.channel(), random.pick(all));
+                ? new GetRound(config.channel(), earlier)
+                : new GetEvidence(config.channel(), random.pick(all));
     }
 
     /** Of the next round or two. */

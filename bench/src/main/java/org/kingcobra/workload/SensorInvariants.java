@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.execution.Execution.Answer;
 import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ClosedRound;
@@ -49,7 +50,8 @@ final class SensorInvariants implements Check {
 
     private static ClosedRound closed(Answer told) {
         try {
-            return ClosedRound.decode(Leaf.parseFrom(told.leaf()).getEvent().getPayload())
+            return RecordCodec.of(ClosedRound.class)
+                    .tryDecode(Leaf.parseFrom(told.leaf()).getEvent().getPayload())
                     .orElseThrow();
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("expected an event, as the host has written it", e);

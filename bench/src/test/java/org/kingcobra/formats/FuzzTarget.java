@@ -288,7 +288,7 @@ public enum FuzzTarget {
 
     private static boolean document(ByteString bytes) {
         return any(
-                ClosedRound.decode(bytes),
+                RecordCodec.of(ClosedRound.class).tryDecode(bytes),
                 SignedReading.decode(bytes),
                 ContractEvidence.decode(bytes),
                 EquivocationProof.decode(bytes),

@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.service.ClosedRound;
@@ -94,7 +95,9 @@ class SensorWorkloadTest {
         measure();
         assertEquals(List.of(), found(HONEST));
         List<ClosedRound> rounds = harness.events().stream()
-                .map(event -> ClosedRound.decode(event.payload()).orElseThrow())
+                .map(event -> RecordCodec.of(ClosedRound.class)
+                        .tryDecode(event.payload())
+                        .orElseThrow())
                 .toList();
         assertTrue(
                 rounds.stream()

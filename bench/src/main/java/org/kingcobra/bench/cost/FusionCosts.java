@@ -2,22 +2,30 @@ package org.kingcobra.bench.cost;
 
 import static org.kingcobra.bench.cost.ServiceCosts.Asked.often;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.CloseRule;
-import org.kingcobra.fusion.service.FusionAnswer;
-import org.kingcobra.fusion.service.FusionCommands;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.ReadingLimits;
@@ -38,76 +46,75 @@ public final class FusionCosts {
     public static final ServiceCosts COMMANDS = new ServiceCosts("fusion", FusionService.MOUNT)
             .add(
                     "create",
-                    replica ->
-                            commands(EVE, 38, i -> FusionCommands.create("c" + i, rules(SENSORS, CloseRule.BY_OWNER))))
+                    replica -> commands(EVE, 38, i -> new CreateChannel("c" + i, rules(SENSORS, CloseRule.BY_OWNER))))
             .add("reconfigure", replica -> {
                 create(replica, SENSORS, CloseRule.BY_OWNER);
-                return often(
-                        EVE, FusionService.TAG, FusionCommands.reconfigure("c0", rules(SENSORS, CloseRule.BY_OWNER)));
+                return often(EVE, new ReconfigureChannel("c0", rules(SENSORS, CloseRule.BY_OWNER)));
             })
             .add("reconfigure, full window", replica -> {
                 fill(replica, create(replica, FEW_SENSORS, CloseRule.BY_OWNER), FEW_SENSORS);
-                return often(EVE, FusionService.TAG, FusionCommands.reconfigure("c0", rules(1, CloseRule.BY_OWNER)));
+                return often(EVE, new ReconfigureChannel("c0", rules(1, CloseRule.BY_OWNER)));
             })
             .add("delete", replica -> {
                 for (int channel = 0; channel < CHANNELS_OF_ONE; channel++) {
                     FusionConfig config = create(replica, "c" + channel, rules(FEW_SENSORS, CloseRule.BY_OWNER));
                     fill(replica, config, FEW_SENSORS);
                 }
-                return commands(EVE, CHANNELS_OF_ONE, i -> FusionCommands.delete("c" + i));
+                return commands(EVE, CHANNELS_OF_ONE, i -> new DeleteChannel("c" + i));
             })
             .add("submit", replica -> {
                 // Eve is a sensor of all her channels
                 List<FusionConfig> configs = IntStream.range(0, CHANNELS_OF_ONE)
                         .mapToObj(i -> create(replica, "c" + i, rules(1, CloseRule.BY_OWNER)))
                         .toList();
-                return commands(EVE, CHANNELS_OF_ONE, i -> FusionCommands.submit(configs.get(i), readings(ROUNDS, 5)));
+                return commands(EVE, CHANNELS_OF_ONE, i -> new SubmitReadings(configs.get(i), readings(ROUNDS, 5)));
             })
             .add("submit, each refused", replica -> {
                 FusionConfig config = create(replica, 1, CloseRule.BY_OWNER);
-                done(replica.execute(EVE, FusionService.TAG, FusionCommands.submit(config, readings(ROUNDS, 5))));
-                return often(EVE, FusionService.TAG, FusionCommands.submit(config, readings(ROUNDS, 6)));
+                replica.client(EVE).call(new SubmitReadings(config, readings(ROUNDS, 5)));
+                return often(EVE, new SubmitReadings(config, readings(ROUNDS, 6)));
             })
             .add("submit, completes", replica -> {
                 FusionConfig config = create(replica, FEW_SENSORS, CloseRule.WHEN_COMPLETE);
                 fill(replica, config, FEW_SENSORS - 1);
-                return new Asked(
-                        sensor(FEW_SENSORS - 1),
-                        FusionService.TAG,
-                        List.of(FusionCommands.submit(config, readings(ROUNDS, 5))));
+                return commands(sensor(FEW_SENSORS - 1), 1, i -> new SubmitReadings(config, readings(ROUNDS, 5)));
             })
             .add("close", replica -> {
                 fill(replica, create(replica, FEW_SENSORS, CloseRule.BY_OWNER), FEW_SENSORS);
-                return commands(EVE, 1, i -> FusionCommands.close("c0", numbers(ROUNDS)));
+                return commands(EVE, 1, i -> new CloseRounds("c0", numbers(ROUNDS)));
             })
             .add("close, no readings", replica -> {
                 create(replica, SENSORS, CloseRule.BY_OWNER);
-                return commands(EVE, 4_000, i -> FusionCommands.close("c0", List.of((long) i)));
+                return commands(EVE, 4_000, i -> new CloseRounds("c0", List.of((long) i)));
             })
             .add("get channel", replica -> {
                 create(replica, SENSORS, CloseRule.BY_OWNER);
-                return often(BOB, FusionService.TAG, FusionCommands.getChannel("c0"));
+                return often(BOB, new GetChannel("c0"));
             })
-            .add("get rounds with regions", replica -> {
+            .add("get round with regions", replica -> {
                 fill(replica, create(replica, FEW_SENSORS, CloseRule.BY_OWNER), FEW_SENSORS);
-                done(replica.execute(EVE, FusionService.TAG, FusionCommands.close("c0", numbers(ROUNDS))));
-                return often(BOB, FusionService.TAG, FusionCommands.getRounds("c0", numbers(ROUNDS), true));
+                replica.client(EVE).call(new CloseRounds("c0", numbers(1)));
+                return often(BOB, new GetRound("c0", 0));
+            })
+            .add("get rounds", replica -> {
+                fill(replica, create(replica, FEW_SENSORS, CloseRule.BY_OWNER), FEW_SENSORS);
+                replica.client(EVE).call(new CloseRounds("c0", numbers(ROUNDS)));
+                return often(BOB, new GetRounds("c0", numbers(ROUNDS)));
             })
             .add("get rounds, not there", replica -> {
                 create(replica, SENSORS, CloseRule.BY_OWNER);
-                return often(BOB, FusionService.TAG, FusionCommands.getRounds("c0", numbers(ROUNDS), true));
+                return often(BOB, new GetRounds("c0", numbers(ROUNDS)));
             })
             .add("get evidence", replica -> {
                 create(replica, SENSORS, CloseRule.BY_OWNER);
-                return often(BOB, FusionService.TAG, FusionCommands.getEvidence("c0", EVE.id()));
+                return often(BOB, new GetEvidence("c0", EVE.id()));
             })
             .add("show", replica -> {
                 FusionConfig config = create(replica, 1, CloseRule.BY_OWNER);
-                done(replica.execute(EVE, FusionService.TAG, FusionCommands.submit(config, readings(1, 5))));
+                replica.client(EVE).call(new SubmitReadings(config, readings(1, 5)));
                 return often(
                         BOB,
-                        FusionService.TAG,
-                        FusionCommands.show(SignedReading.of(
+                        new ShowReading(SignedReading.of(
                                 EVE, ServiceHarness.groupId(), BOB.id(), config, new Reading(0, 5, 6))));
             });
 
@@ -136,15 +143,13 @@ public final class FusionCosts {
     }
 
     private static FusionConfig create(ServiceHarness replica, String name, ChannelRules rules) {
-        Reply reply = replica.execute(EVE, FusionService.TAG, FusionCommands.create(name, rules));
-        return FusionAnswer.config(reply).value().orElseThrow();
+        return replica.client(EVE).call(new CreateChannel(name, rules));
     }
 
     /** So many sensors report in all open rounds, each something else. */
     private static void fill(ServiceHarness replica, FusionConfig config, int sensors) {
         for (int number = 0; number < sensors; number++) {
-            done(replica.execute(
-                    sensor(number), FusionService.TAG, FusionCommands.submit(config, readings(ROUNDS, 5 + number))));
+            replica.client(sensor(number)).call(new SubmitReadings(config, readings(ROUNDS, 5 + number)));
         }
     }
 
@@ -158,16 +163,13 @@ public final class FusionCosts {
         return LongStream.range(0, rounds).boxed().toList();
     }
 
-    private static Asked commands(Identity client, int count, IntFunction<ByteString> command) {
+    private static Asked commands(Identity client, int count, IntFunction<Request<?>> command) {
         return new Asked(
                 client,
-                FusionService.TAG,
-                IntStream.range(0, count).mapToObj(command).toList());
-    }
-
-    private static void done(Reply reply) {
-        if (!reply.isDone()) {
-            throw new IllegalStateException("expected a command that is done, got " + reply);
-        }
+                NamedRequest.TAG,
+                IntStream.range(0, count)
+                        .mapToObj(command)
+                        .map(NamedRequest::payloadOf)
+                        .toList());
     }
 }

@@ -3,15 +3,18 @@ package org.kingcobra.cli.client;
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.cli.client.Interpreter.ask;
 import static org.kingcobra.cli.client.Interpreter.number;
-import static org.kingcobra.cli.client.Interpreter.reason;
 
 import com.google.common.primitives.Ints;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.client.Interpreter.Plan;
 import org.kingcobra.cli.client.Interpreter.RefusedException;
@@ -21,11 +24,12 @@ import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.CloseRule;
 import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.FusionAnswer;
 import org.kingcobra.fusion.service.FusionClient;
-import org.kingcobra.fusion.service.FusionCommands;
 import org.kingcobra.fusion.service.FusionConfig;
-import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.ReadingLimits;
 import org.kingcobra.fusion.service.Sensor;
@@ -50,8 +54,8 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
                 CloseRule.WHEN_COMPLETE,
                 1);
         return new Plan(
-                FusionService.TAG,
-                FusionCommands.create(words.get(0), rules),
+                NamedRequest.TAG,
+                NamedRequest.payloadOf(new CreateChannel(words.get(0), rules)),
                 "sensors=" + sensors.size() + " tau=" + tau);
     }
 
@@ -63,20 +67,30 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
                 units(words.get(2), scale, RoundingMode.FLOOR),
                 units(words.get(3), scale, RoundingMode.CEILING));
         checkArgument(reading.lo() <= reading.hi(), "expected the lower end first");
-        return new Plan(FusionService.TAG, FusionCommands.submit(config, List.of(reading)), "round=" + reading.round());
+        return new Plan(
+                NamedRequest.TAG,
+                NamedRequest.payloadOf(new SubmitReadings(config, List.of(reading))),
+                "round=" + reading.round());
+    }
+
+    /** The status of a reading that has taken effect and does not count. */
+    static Optional<FusionStatus> notCounted(Reply reply) {
+        return Answer.of(reply, NamedRequest.answerCodec(SubmitReadings.class))
+                .value()
+                .map(statuses -> (FusionStatus) ((List<?>) statuses).get(0))
+                .filter(status -> status != FusionStatus.ACCEPTED);
     }
 
     Plan close(List<String> words) {
         return new Plan(
-                FusionService.TAG, FusionCommands.close(words.get(0), List.of(round(words))), "closed=" + round(words));
+                NamedRequest.TAG,
+                NamedRequest.payloadOf(new CloseRounds(words.get(0), List.of(round(words)))),
+                "closed=" + round(words));
     }
 
     Plan fuse(List<String> words) {
         FusionConfig config = value(ask(fusion.config(words.get(0))));
-        FusionAnswer.RoundAnswer answer =
-                value(ask(fusion.rounds(words.get(0), List.of(round(words))))).get(0);
-        ClosedRound round = answer.round()
-                .orElseThrow(() -> new RefusedException(answer.status().name()));
+        ClosedRound round = value(ask(fusion.round(words.get(0), round(words))));
         if (round.epoch() != config.epoch()) {
             throw new RefusedException("FUSED_UNDER_OTHER_RULES the channel's unit and sensors may have changed since");
         }
@@ -110,7 +124,8 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
         return number("a round", words.get(1), 0);
     }
 
-    private static <T> T value(FusionAnswer<T> answer) {
-        return answer.value().orElseThrow(() -> new RefusedException(reason(answer.reply())));
+    private static <T> T value(Answer<T> answer) {
+        return answer.value()
+                .orElseThrow(() -> new RefusedException(answer.status().name()));
     }
 }

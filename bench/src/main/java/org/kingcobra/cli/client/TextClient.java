@@ -28,6 +28,7 @@ import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.client.TextReply.Kind;
+import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.mac.LedgerStatus;
 
 /** Executes lines of text under one key. Every method blocks, and is safe to call from any thread. */
@@ -204,6 +205,10 @@ final class TextClient {
     }
 
     private TextReply describe(Verb verb, String planned, Reply reply) {
+        Optional<FusionStatus> notCounted = verb == Verb.READING ? FusionVerbs.notCounted(reply) : Optional.empty();
+        if (notCounted.isPresent()) {
+            return new TextReply(Kind.FAILED, notCounted.get().name());
+        }
         return reply.isDone()
                 ? new TextReply(Kind.OK, interpreter.answer(verb, planned, reply))
                 : new TextReply(reply.effective() ? Kind.FAILED : Kind.REFUSED, Interpreter.reason(reply));

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
@@ -26,9 +27,9 @@ import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.SensorReport;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.CloseRule;
-import org.kingcobra.fusion.service.FusionAnswer;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
@@ -129,7 +130,7 @@ final class GroupFusion implements RoundReader.Sink {
     }
 
     private Iterator<FusionResult> fuse(List<RoundReadings> rounds) {
-        List<CompletableFuture<FusionAnswer<List<FusionStatus>>>> submitted = new ArrayList<>();
+        List<CompletableFuture<Answer<List<FusionStatus>>>> submitted = new ArrayList<>();
         for (int sensor = 0; sensor < roster.size(); sensor++) {
             List<Reading> signed = signed(sensor, rounds);
             if (!signed.isEmpty()) {
@@ -141,7 +142,7 @@ final class GroupFusion implements RoundReader.Sink {
                 LongStream.range(nextRound, nextRound + rounds.size()).boxed().toList();
         nextRound += rounds.size();
         Map<Long, FusionResult> results = new TreeMap<>();
-        for (FusionAnswer.RoundAnswer answer : done(owner.close(CHANNEL, numbers))) {
+        for (RoundAnswer answer : done(owner.close(CHANNEL, numbers))) {
             answer.round().ifPresent(closed -> results.put(closed.round(), closed.result()));
         }
         if (!results.keySet().containsAll(numbers)) {
@@ -184,10 +185,10 @@ final class GroupFusion implements RoundReader.Sink {
         }
     }
 
-    private static <T> T done(CompletableFuture<FusionAnswer<T>> answer) {
-        FusionAnswer<T> arrived = answer.join();
+    private static <T> T done(CompletableFuture<Answer<T>> answer) {
+        Answer<T> arrived = answer.join();
         return arrived.value()
                 .orElseThrow(() -> new GroupStartException("the group refused a command with status "
-                        + arrived.reply().status() + " " + arrived.reply().text()));
+                        + arrived.status().name() + " " + arrived.explanation()));
     }
 }

@@ -1,17 +1,20 @@
 package org.kingcobra.workload.market;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.fusion.service.FusionAnswer;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionStatus;
-import org.kingcobra.fusion.wire.FusionCommand;
-import org.kingcobra.fusion.wire.SignedReading;
-import org.kingcobra.fusion.wire.SubmitReadings;
+import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.wire.Slip;
 
 /**
@@ -26,12 +29,12 @@ final class CheatBook {
      */
     record Proven(ClientId cheat, String about) {}
 
-    private record Interval(long lo, long hi) {}
+    private record RoundOf(ClientId sensor, Digest rules, long round) {}
 
     /** To whom a coin went by a slip, by coin and hop. */
     private final Map<String, ClientId> paid = new HashMap<>(); // never iterated
 
-    private final Map<String, Interval> ordered = new HashMap<>(); // never iterated
+    private final Map<RoundOf, Reading> ordered = new HashMap<>(); // never iterated
     private final List<Proven> proven = new ArrayList<>();
 
     /** What was proven since this was asked last. */
@@ -53,39 +56,34 @@ final class CheatBook {
         }
     }
 
-    void answered(FusionCommand command, ClientId signer, Reply reply) {
-        switch (command.getCommandCase()) {
-            case SUBMIT_READINGS ->
-                FusionAnswer.statuses(reply)
+    void answered(ByteString payload, ClientId signer, Reply reply) {
+        NamedRequest.decode(payload, SubmitReadings.class)
+                .ifPresent(submission -> NamedRequest.answer(submission, reply)
                         .value()
-                        .ifPresent(statuses -> submitted(command.getSubmitReadings(), signer, statuses));
-            case SHOW_READING -> shown(command.getShowReading().getReading(), signer, reply);
-            default -> {} // tells nobody of a reading
-        }
+                        .ifPresent(statuses -> submitted(submission, signer, statuses)));
+        NamedRequest.decode(payload, ShowReading.class).ifPresent(show -> shown(show.told(), signer, reply));
     }
 
     private void submitted(SubmitReadings submission, ClientId sensor, List<FusionStatus> statuses) {
         for (int i = 0; i < statuses.size(); i++) {
             if (statuses.get(i) == FusionStatus.ACCEPTED) {
-                ordered.put(
-                        sensor + " " + submission.getRules() + " " + submission.getRound(i),
-                        new Interval(submission.getLo(i), submission.getHi(i)));
+                Reading reading = submission.readings().get(i);
+                ordered.put(new RoundOf(sensor, submission.rules(), reading.round()), reading);
             }
         }
     }
 
     /** Where the channel has other rules by now, or keeps the round no longer, there is nothing to compare. */
     private void shown(SignedReading told, ClientId receiver, Reply reply) {
-        ClientId sensor = new ClientId(told.getSensor());
-        Optional<Interval> sent =
-                Optional.ofNullable(ordered.get(sensor + " " + told.getRules() + " " + told.getRound()));
+        ClientId sensor = told.sensor();
+        Optional<Reading> sent = Optional.ofNullable(
+                ordered.get(new RoundOf(sensor, told.rules(), told.reading().round())));
         boolean isComparable =
                 !reply.is(FusionStatus.SIGNED_UNDER_OTHER_RULES) && !reply.is(FusionStatus.NOTHING_TO_COMPARE);
         if (isComparable
-                && receiver.key().equals(told.getReceiver())
-                && sent.filter(said -> !said.equals(new Interval(told.getLo(), told.getHi())))
-                        .isPresent()) {
-            proven.add(new Proven(sensor, "readings in channel " + told.getChannel()));
+                && receiver.equals(told.receiver())
+                && sent.filter(said -> !said.equals(told.reading())).isPresent()) {
+            proven.add(new Proven(sensor, "readings in channel " + told.channel()));
         }
     }
 }

@@ -13,8 +13,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.fusion.service.FusionService;
-import org.kingcobra.fusion.wire.FusionCommand;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
@@ -106,8 +105,10 @@ final class MarketBook implements Model {
         try {
             switch (service) {
                 case Ledger.TAG -> ledger(LedgerCommand.parseFrom(command.payload()), command.client(), reply);
-                case FusionService.TAG -> fusion(FusionCommand.parseFrom(command.payload()), command.client(), reply);
-                case NamedRequest.TAG -> market(command.payload(), command.client(), reply);
+                case NamedRequest.TAG -> {
+                    fusion(command.payload(), command.client(), reply);
+                    market(command.payload(), command.client(), reply);
+                }
                 default -> {} // promises nothing
             }
         } catch (InvalidProtocolBufferException e) {
@@ -115,10 +116,10 @@ final class MarketBook implements Model {
         }
     }
 
-    private void fusion(FusionCommand command, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
-        rounds.answered(command, reply);
-        cheats.answered(command, signer, reply);
-        if (command.hasSubmitReadings() && reply.isDone()) {
+    private void fusion(ByteString payload, ClientId signer, Reply reply) {
+        rounds.answered(payload, reply);
+        cheats.answered(payload, signer, reply);
+        if (reply.isDone() && NamedRequest.decode(payload, SubmitReadings.class).isPresent()) {
             tally.count(Kind.READINGS);
         }
     }

@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.CloseRule;
-import org.kingcobra.fusion.service.FusionAnswer;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionStatus;
@@ -45,7 +45,7 @@ final class Measuring implements Activity {
     @Override
     public void go() {
         if (place.isFounder()) {
-            place.once("channel", () -> client.create(CHANNEL, rules()).thenApply(FusionAnswer::isDone));
+            place.once("channel", () -> client.create(CHANNEL, rules()).thenApply(Answer::isDone));
         }
         if (config.isEmpty() || random.below(8) == 0) {
             place.expect(client.config(CHANNEL).thenAccept(answer -> config = answer.value()));

@@ -7,47 +7,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.FusionAnswer;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionStatus;
-import org.kingcobra.fusion.wire.FusionCommand;
-import org.kingcobra.fusion.wire.SubmitReadings;
 
 /** How many readings count in each round, by the rules under which they were signed. */
 final class RoundBook {
     private record Place(long epoch, long round) {}
 
-    private final Map<ByteString, Long> epochs = new HashMap<>(); // never iterated
+    private final Map<Digest, Long> epochs = new HashMap<>(); // never iterated
     private final Map<Place, Integer> readings = new HashMap<>(); // never iterated
 
-    void answered(FusionCommand command, Reply reply) throws InvalidProtocolBufferException {
-        switch (command.getCommandCase()) {
-            case CREATE_CHANNEL, RECONFIGURE ->
-                FusionAnswer.config(reply).value().ifPresent(this::begin);
-            case SUBMIT_READINGS ->
-                FusionAnswer.statuses(reply)
+    void answered(ByteString payload, Reply reply) {
+        NamedRequest.decode(payload, CreateChannel.class)
+                .flatMap(create -> NamedRequest.answer(create, reply).value())
+                .ifPresent(this::begin);
+        NamedRequest.decode(payload, ReconfigureChannel.class)
+                .flatMap(change -> NamedRequest.answer(change, reply).value())
+                .ifPresent(this::begin);
+        NamedRequest.decode(payload, SubmitReadings.class)
+                .ifPresent(submission -> NamedRequest.answer(submission, reply)
                         .value()
-                        .ifPresent(statuses -> submitted(command.getSubmitReadings(), statuses));
-            default -> {} // adds no reading
-        }
+                        .ifPresent(statuses -> submitted(submission, statuses)));
     }
 
     private void begin(FusionConfig config) {
-        epochs.put(config.digest().bytes(), config.epoch());
+        epochs.put(config.digest(), config.epoch());
     }
 
     private void submitted(SubmitReadings submission, List<FusionStatus> statuses) {
         for (int i = 0; i < statuses.size(); i++) {
             if (statuses.get(i) == FusionStatus.ACCEPTED) {
-                long epoch = epochs.getOrDefault(submission.getRules(), 0L);
-                readings.merge(new Place(epoch, submission.getRound(i)), 1, Integer::sum);
+                long epoch = epochs.getOrDefault(submission.rules(), 0L);
+                readings.merge(new Place(epoch, submission.readings().get(i).round()), 1, Integer::sum);
             }
         }
     }
@@ -55,7 +59,8 @@ final class RoundBook {
     /** The round that an event tells of. */
     static Optional<ClosedRound> closed(ByteString leaf) {
         try {
-            return ClosedRound.decode(Leaf.parseFrom(leaf).getEvent().getPayload());
+            return RecordCodec.of(ClosedRound.class)
+                    .tryDecode(Leaf.parseFrom(leaf).getEvent().getPayload());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("expected an event, as the host has written it", e);
         }

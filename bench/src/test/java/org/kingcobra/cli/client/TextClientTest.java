@@ -102,6 +102,12 @@ class TextClientTest {
     authority close hall 99999 => REFUSED .*
     bob fuse hall 2 => OK outcome=TOO_FEW_READINGS accused=
     bob fuse attic 1 => REFUSED UNKNOWN_CHANNEL
+    alice reading hall 1 0 1 => REFUSED ROUND_CLOSED
+    authority channel attic C 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
+    authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"id":"bob","name":"b"}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":0,"maxWidth":9},"estimator":"MEDIAN","closeRule":{"whenComplete":false,"deadlineMicros":0},"firstRound":0}} => OK .*
+    bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
+    bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
+    bob reading attic 1 0 10 => REFUSED DUPLICATE
     """);
     }
 

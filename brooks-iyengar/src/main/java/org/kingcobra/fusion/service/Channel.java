@@ -1,68 +1,64 @@
 package org.kingcobra.fusion.service;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.fusion.FusionParameters;
+import org.kingcobra.fusion.service.FusionState.RoundKey;
+import org.kingcobra.fusion.service.FusionState.SensorKey;
 
-/** A configuration with what is looked up in it for every reading. Immutable; equal to what its configuration equals. */
-final class Channel {
-    private final FusionConfig config;
-    private final Digest digest;
-    private final ImmutableMap<ClientId, Integer> indexes;
-
-    Channel(FusionConfig config) {
-        this.config = config;
-        this.digest = config.digest();
-        List<Sensor> sensors = config.rules().sensors();
-        ImmutableMap.Builder<ClientId, Integer> byId = ImmutableMap.builderWithExpectedSize(sensors.size());
-        for (int i = 0; i < sensors.size(); i++) {
-            byId.put(sensors.get(i).id(), i);
-        }
-        indexes = byId.buildOrThrow();
-    }
-
-    FusionConfig config() {
-        return config;
+/**
+ * A configuration with two values that every reading needs, and that take long to derive from it.
+ *
+ * @param digest of the configuration
+ * @param byKey the indexes of the sensors, in the order of their keys
+ */
+record Channel(FusionConfig config, Digest digest, List<Integer> byKey) {
+    static Channel of(FusionConfig config) {
+        return new Channel(
+                config,
+                config.digest(),
+                IntStream.range(0, config.rules().sensors().size())
+                        .boxed()
+                        .sorted(Comparator.comparing(
+                                index -> config.sensor(index).id()))
+                        .toList());
     }
 
     String name() {
         return config.channel();
     }
 
-    Digest digest() {
-        return digest;
-    }
-
     ChannelRules rules() {
         return config.rules();
     }
 
-    FusionParameters parameters() {
-        return rules().parameters();
-    }
-
     int sensorCount() {
-        return rules().sensors().size();
+        return byKey.size();
     }
 
-    ClientId sensor(int index) {
-        return config.sensor(index).id();
+    RoundKey round(long round) {
+        return new RoundKey(name(), round);
     }
 
-    /** Under which the records of a sensor are kept. */
+    /** The key of a sensor's record. */
     SensorKey key(int index) {
-        return new SensorKey(name(), sensor(index));
+        return new SensorKey(name(), config.sensor(index).id());
     }
 
-    OptionalInt indexOf(ClientId client) {
-        Integer index = indexes.get(client);
-        return index == null ? OptionalInt.empty() : OptionalInt.of(index);
+    OptionalInt indexOf(ClientId sensor) {
+        int place = Collections.binarySearch(
+                Lists.transform(byKey, index -> config.sensor(index).id()), sensor);
+        return place < 0 ? OptionalInt.empty() : OptionalInt.of(byKey.get(place));
     }
 
-    int openRoundsMax() {
-        return rules().openRoundsMax();
+    /** Refuses the request unless the client is a sensor of this channel. */
+    int requireSensor(ClientId sensor) {
+        return indexOf(sensor).orElseThrow(() -> new RefusedException(FusionStatus.UNKNOWN_SENSOR));
     }
 }

@@ -1,16 +1,19 @@
 package org.kingcobra.fusion.service;
 
-import static org.kingcobra.fusion.service.FusionLimits.DEADLINE_MICROS_MAX;
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.fusion.service.FusionLimits.ROUND_MAX;
 import static org.kingcobra.fusion.service.FusionLimits.SCALE_MAX;
 import static org.kingcobra.fusion.service.FusionLimits.SENSORS_PER_CHANNEL_MAX;
+import static org.kingcobra.fusion.service.FusionLimits.UNIT_LENGTH_MAX;
 
+import com.google.common.base.CharMatcher;
 import java.util.List;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 
 /**
- * What the owner of a channel decides about it.
+ * The owner's decisions about a channel. Each constructor throws an {@link IllegalArgumentException} that names the first
+ * illegal value.
  *
  * @param sensors in the order in which results name them by index
  * @param tau how many of them may be faulty; has nothing to do with the number of faulty replicas
@@ -25,10 +28,39 @@ public record ChannelRules(
         CloseRule closeRule,
         long firstRound) {
     /** One unit of a reading is 10^-scale of the named physical unit. */
-    public record Unit(String name, int scale) {}
+    public record Unit(String name, int scale) {
+        public Unit {
+            checkArgument(
+                    name.length() <= UNIT_LENGTH_MAX
+                            && CharMatcher.javaIsoControl().matchesNoneOf(name),
+                    "expected a unit of at most %s characters, without control characters",
+                    UNIT_LENGTH_MAX);
+            checkArgument(scale >= 0 && scale <= SCALE_MAX, "expected a scale from 0 to %s, got %s", SCALE_MAX, scale);
+        }
+    }
 
     public ChannelRules {
         sensors = List.copyOf(sensors);
+        int count = sensors.size();
+        checkArgument(
+                count >= 1 && count <= SENSORS_PER_CHANNEL_MAX,
+                "expected 1 to %s sensors, got %s",
+                SENSORS_PER_CHANNEL_MAX,
+                count);
+        checkArgument(
+                sensors.stream().map(Sensor::id).distinct().count() == count
+                        && sensors.stream().map(Sensor::name).distinct().count() == count,
+                "expected each sensor's key and name once");
+        // With 2 * tau >= N the fused bounds would promise nothing (FUSION 4).
+        checkArgument(
+                FusionParameters.check(count, tau) == FusionParameters.Status.LEGAL,
+                "expected a tau from 0 and below half of the %s sensors, got %s",
+                count,
+                tau);
+        checkArgument(
+                firstRound >= 0 && firstRound <= ROUND_MAX,
+                "expected a first round from 0 to 2^62, got %s",
+                firstRound);
     }
 
     public ChannelRules with(CloseRule rule) {
@@ -45,34 +77,6 @@ public record ChannelRules(
 
     public ChannelRules from(long round) {
         return new ChannelRules(unit, sensors, tau, limits, estimator, closeRule, round);
-    }
-
-    /** {@link FusionStatus#ACCEPTED}, or the first thing that is wrong. */
-    public FusionStatus check() {
-        if (!LegalNames.isUnit(unit.name())
-                || !sensors.stream().allMatch(sensor -> LegalNames.isLegal(sensor.name()))) {
-            return FusionStatus.NAME_IS_ILLEGAL;
-        }
-        if (unit.scale() < 0 || unit.scale() > SCALE_MAX) {
-            return FusionStatus.SCALE_OUT_OF_RANGE;
-        }
-        if (sensors.isEmpty() || sensors.size() > SENSORS_PER_CHANNEL_MAX) {
-            return FusionStatus.NUMBER_OF_SENSORS_OUT_OF_RANGE;
-        }
-        if (sensors.stream().map(Sensor::id).distinct().count() != sensors.size()
-                || sensors.stream().map(Sensor::name).distinct().count() != sensors.size()) {
-            return FusionStatus.SENSOR_LISTED_TWICE;
-        }
-        if (FusionParameters.check(sensors.size(), tau) != FusionParameters.Status.LEGAL) {
-            return FusionStatus.TAU_NOT_BELOW_HALF_OF_SENSORS;
-        }
-        if (!limits.areConsistent()) {
-            return FusionStatus.LIMITS_CONTRADICT_EACH_OTHER;
-        }
-        if (closeRule.deadlineMicros() < 0 || closeRule.deadlineMicros() > DEADLINE_MICROS_MAX) {
-            return FusionStatus.DEADLINE_OUT_OF_RANGE;
-        }
-        return firstRound < 0 || firstRound > ROUND_MAX ? FusionStatus.FIRST_ROUND_OUT_OF_RANGE : FusionStatus.ACCEPTED;
     }
 
     /** How many rounds take readings at a time, counted from the lowest that is neither closed nor skipped. */

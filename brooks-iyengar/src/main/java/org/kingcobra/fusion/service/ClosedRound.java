@@ -1,9 +1,6 @@
 package org.kingcobra.fusion.service;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Optional;
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.fusion.FusionResult;
 
 /**
@@ -26,18 +23,6 @@ public record ClosedRound(String channel, long round, long epoch, FusionResult r
             drifting = List.copyOf(drifting);
             breakingContract = List.copyOf(breakingContract);
         }
-    }
-
-    static final Codec<ClosedRound> CODEC = Codec.message(
-            org.kingcobra.fusion.wire.Round.parser(), RoundMessages::toMessage, RoundMessages::fromMessage);
-
-    /** What is published on {@link FusionService#topic}; empty for bytes that are no closed round. */
-    public static Optional<ClosedRound> decode(ByteString bytes) {
-        return Decoding.attempt(() -> CODEC.decode(bytes));
-    }
-
-    RoundKey key() {
-        return new RoundKey(channel, round);
     }
 
     /** For replies on many rounds and for keeping: the regions may be many. */

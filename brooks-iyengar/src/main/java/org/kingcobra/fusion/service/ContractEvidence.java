@@ -2,7 +2,7 @@ package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.ContractSprt;
 import org.kingcobra.fusion.Interval;
 
@@ -17,10 +17,7 @@ import org.kingcobra.fusion.Interval;
  */
 public record ContractEvidence(
         String channel, long round, Interval reading, Interval others, int reported, int tau, long logRatioMicros) {
-    private static final Codec<ContractEvidence> CODEC = Codec.message(
-            org.kingcobra.fusion.wire.ContractEvidence.parser(),
-            ContractEvidence::toMessage,
-            ContractEvidence::fromMessage);
+    private static final RecordCodec<ContractEvidence> CODEC = RecordCodec.of(ContractEvidence.class);
 
     public ByteString encode() {
         return CODEC.encode(this);
@@ -28,31 +25,6 @@ public record ContractEvidence(
 
     /** Empty for bytes that are no evidence of a broken contract. */
     public static Optional<ContractEvidence> decode(ByteString bytes) {
-        return Decoding.attempt(() -> CODEC.decode(bytes));
-    }
-
-    private org.kingcobra.fusion.wire.ContractEvidence toMessage() {
-        return org.kingcobra.fusion.wire.ContractEvidence.newBuilder()
-                .setChannel(channel)
-                .setRound(round)
-                .setLo(reading.lo())
-                .setHi(reading.hi())
-                .setOthersLo(others.lo())
-                .setOthersHi(others.hi())
-                .setReported(reported)
-                .setTau(tau)
-                .setLogRatioMicros(logRatioMicros)
-                .build();
-    }
-
-    private static ContractEvidence fromMessage(org.kingcobra.fusion.wire.ContractEvidence message) {
-        return new ContractEvidence(
-                message.getChannel(),
-                message.getRound(),
-                new Interval(message.getLo(), message.getHi()),
-                new Interval(message.getOthersLo(), message.getOthersHi()),
-                message.getReported(),
-                message.getTau(),
-                message.getLogRatioMicros());
+        return CODEC.tryDecode(bytes);
     }
 }

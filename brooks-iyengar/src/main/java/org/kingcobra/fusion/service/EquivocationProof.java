@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * A sensor told two parties two things: it signed one interval to a receiver, and another counted in the order (FUSION 7, class 1).
@@ -14,25 +14,20 @@ import org.kingcobra.bft.state.Codec;
  * <p>Anybody can check the signature offline. What the order took is the word of the group that accuses, so the proof carries only if
  * {@link FusionService} brings it.
  *
+ * <p>The proof holds no envelope, so it does not matter how the ordered reading arrived. If another service or a timer submitted
+ * it for the sensor, {@link FusionClient#sign} signs that very reading, and no proof against an honest sensor arises.
+ *
  * @param orderedLo the lower end of what counted in the order
  */
 public record EquivocationProof(SignedReading told, long orderedLo, long orderedHi) {
-    private static final Codec<EquivocationProof> CODEC = Codec.message(
-            org.kingcobra.fusion.wire.EquivocationProof.parser(),
-            proof -> org.kingcobra.fusion.wire.EquivocationProof.newBuilder()
-                    .setTold(proof.told.toMessage())
-                    .setOrderedLo(proof.orderedLo)
-                    .setOrderedHi(proof.orderedHi)
-                    .build(),
-            message -> new EquivocationProof(
-                    SignedReading.fromMessage(message.getTold()), message.getOrderedLo(), message.getOrderedHi()));
+    private static final RecordCodec<EquivocationProof> CODEC = RecordCodec.of(EquivocationProof.class);
 
     /** Whether the accused signed to a receiver of the group something else than what was ordered. */
     public boolean isAgainst(ClientId accused, Digest group, SignatureCheck signatures) {
         return differs() && told.sensor().equals(accused) && told.isSigned(group, signatures);
     }
 
-    boolean differs() {
+    private boolean differs() {
         return told.reading().lo() != orderedLo || told.reading().hi() != orderedHi;
     }
 
@@ -42,6 +37,6 @@ public record EquivocationProof(SignedReading told, long orderedLo, long ordered
 
     /** Empty for bytes that are no such proof. */
     public static Optional<EquivocationProof> decode(ByteString bytes) {
-        return Decoding.attempt(() -> CODEC.decode(bytes));
+        return CODEC.tryDecode(bytes);
     }
 }

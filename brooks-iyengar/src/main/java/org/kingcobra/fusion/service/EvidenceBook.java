@@ -1,30 +1,25 @@
 package org.kingcobra.fusion.service;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Context;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.fusion.wire.FusionAccusation;
-import org.kingcobra.fusion.wire.state.EvidenceKeyState;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.fusion.service.FusionState.SensorKey;
 
 /**
  * What is known about each sensor of each channel: its {@link SensorRecord}, and the newest evidence of each kind against it. Some 300
  * bytes a piece, so that the number of sensors bounds it.
  */
 final class EvidenceBook {
-    private final ReplicatedMap<SensorKey, SensorRecord> records;
-    private final ReplicatedMap<Key, SensorEvidence> evidence;
+    private final ServiceMap<SensorKey, SensorRecord> records;
+    private final ServiceMap<Key, SensorEvidence> evidence;
 
-    EvidenceBook(StateSpace state) {
-        records = state.map("sensors", SensorKey.CODEC, SensorRecord.CODEC);
-        evidence = state.map("evidence", Key.CODEC, SensorEvidence.CODEC);
+    EvidenceBook(Definition service) {
+        records = service.map("sensors", SensorKey.class, SensorRecord.class);
+        evidence = service.map("evidence", Key.class, SensorEvidence.class);
     }
 
     SensorRecord record(SensorKey sensor) {
@@ -36,9 +31,9 @@ final class EvidenceBook {
     }
 
     /** Keeps the evidence and accuses. */
-    void accuse(SensorKey sensor, AccusationKind kind, long round, ByteString bytes, Context context) {
+    void accuse(SensorKey sensor, AccusationKind kind, long round, ByteString bytes, Invocation call) {
         evidence.put(new Key(sensor, kind), new SensorEvidence(kind, round, bytes));
-        context.emit(new SensorAccused(sensor.channel(), round, sensor.sensor(), kind, kind.evidenceClass(), bytes));
+        call.emit(new SensorAccused(sensor.channel(), round, sensor.sensor(), kind, kind.evidenceClass(), bytes));
     }
 
     /** The newest of each kind, proofs first. */
@@ -58,29 +53,5 @@ final class EvidenceBook {
     }
 
     /** The place of the newest evidence of one kind against one sensor. */
-    record Key(SensorKey sensor, AccusationKind kind) implements Comparable<Key> {
-        static final Codec<Key> CODEC = Codec.message(EvidenceKeyState.parser(), Key::toMessage, Key::fromMessage);
-
-        private static EvidenceKeyState toMessage(Key key) {
-            return EvidenceKeyState.newBuilder()
-                    .setChannel(key.sensor.channel())
-                    .setSensor(key.sensor.sensor().key())
-                    .setKind(key.kind.toMessage().getNumber())
-                    .build();
-        }
-
-        private static Key fromMessage(EvidenceKeyState message) {
-            FusionAccusation kind = FusionAccusation.forNumber(message.getKind());
-            checkArgument(kind != null, "expected a kind of accusation, got %s", message.getKind());
-            return new Key(
-                    new SensorKey(message.getChannel(), new ClientId(message.getSensor())),
-                    AccusationKind.fromMessage(kind));
-        }
-
-        @Override
-        public int compareTo(Key other) {
-            int bySensor = sensor.compareTo(other.sensor);
-            return bySensor != 0 ? bySensor : kind.compareTo(other.kind);
-        }
-    }
+    private record Key(SensorKey sensor, AccusationKind kind) {}
 }

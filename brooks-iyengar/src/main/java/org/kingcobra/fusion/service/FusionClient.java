@@ -2,21 +2,35 @@ package org.kingcobra.fusion.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.fusion.service.FusionAnswer.RoundAnswer;
-import org.kingcobra.fusion.service.FusionAnswer.SensorFile;
+import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetReading;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
+import org.kingcobra.fusion.service.FusionRequests.SensorFile;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /**
- * The fusion service as one identity of a group sees it. Returns at once; futures complete as those of {@link Client#submit}
- * do, a refusal being an answer and no exception. Questions are ordered too: their answers stand at a place in the order.
+ * The fusion service as one identity of a group sees it. Each method returns at once, and its future completes as that of
+ * {@link Client#submit} does. A refusal is an {@link Answer} with a {@link FusionStatus}. Questions are linearizable reads.
+ * An argument beyond the limits in {@link FusionRequests} throws an {@link IllegalArgumentException}.
  */
 public final class FusionClient {
     private final Client client;
@@ -26,22 +40,22 @@ public final class FusionClient {
     }
 
     /** Creates a channel that this identity owns. */
-    public CompletableFuture<FusionAnswer<FusionConfig>> create(String channel, ChannelRules rules) {
-        return ask(FusionCommands.create(channel, rules)).thenApply(FusionAnswer::config);
+    public CompletableFuture<Answer<FusionConfig>> create(String channel, ChannelRules rules) {
+        return client.submit(new CreateChannel(channel, rules));
     }
 
     /** Starts the next epoch of a channel that this identity owns; open rounds lose their readings. */
-    public CompletableFuture<FusionAnswer<FusionConfig>> reconfigure(String channel, ChannelRules rules) {
-        return ask(FusionCommands.reconfigure(channel, rules)).thenApply(FusionAnswer::config);
+    public CompletableFuture<Answer<FusionConfig>> reconfigure(String channel, ChannelRules rules) {
+        return client.submit(new ReconfigureChannel(channel, rules));
     }
 
     /** Deletes a channel that this identity owns, with all its rounds and records. */
-    public CompletableFuture<Reply> delete(String channel) {
-        return ask(FusionCommands.delete(channel));
+    public CompletableFuture<Answer<Done>> delete(String channel) {
+        return client.submit(new DeleteChannel(channel));
     }
 
-    public CompletableFuture<FusionAnswer<FusionConfig>> config(String channel) {
-        return ask(FusionCommands.getChannel(channel)).thenApply(FusionAnswer::config);
+    public CompletableFuture<Answer<FusionConfig>> config(String channel) {
+        return client.submit(new GetChannel(channel));
     }
 
     /**
@@ -50,14 +64,17 @@ public final class FusionClient {
      * rules by now, the answer is {@link FusionStatus#SIGNED_UNDER_OTHER_RULES}: ask for its {@link #config}, and submit what the sensor
      * reads under that.
      *
-     * @param readings 1 to {@link FusionCommands#ROUNDS_PER_COMMAND_MAX}
+     * <p>The answer has a status for each reading, so look at them: one may be {@link FusionStatus#BEYOND_THE_LIMITS} or
+     * {@link FusionStatus#ROUND_CLOSED}. If no reading has any effect, the command is refused with the gravest status.
+     *
+     * @param readings 1 to {@link FusionRequests#ROUNDS_PER_COMMAND_MAX}
      */
-    public CompletableFuture<FusionAnswer<List<FusionStatus>>> submit(FusionConfig config, List<Reading> readings) {
-        return ask(FusionCommands.submit(config, readings)).thenApply(FusionAnswer::statuses);
+    public CompletableFuture<Answer<List<FusionStatus>>> submit(FusionConfig config, List<Reading> readings) {
+        return client.submit(new SubmitReadings(config, readings));
     }
 
     /** Submits one reading. */
-    public CompletableFuture<FusionAnswer<List<FusionStatus>>> submit(FusionConfig config, Reading reading) {
+    public CompletableFuture<Answer<List<FusionStatus>>> submit(FusionConfig config, Reading reading) {
         return submit(config, List.of(reading));
     }
 
@@ -72,53 +89,61 @@ public final class FusionClient {
      * @param sensor the identity of this client
      * @param group {@link org.kingcobra.bft.model.Genesis#groupId()}
      */
-    public CompletableFuture<FusionAnswer<SignedReading>> sign(
+    public CompletableFuture<Answer<SignedReading>> sign(
             Identity sensor, Digest group, ClientId receiver, FusionConfig config, Reading reading) {
         checkArgument(sensor.id().equals(client.id()), "expected the identity of client %s", client.id());
-        return ask(FusionCommands.submit(config, List.of(reading)))
-                .thenApply(reply -> new FusionAnswer<>(
-                        reply,
-                        FusionAnswer.counted(reply, reading.round())
-                                .map(counted -> SignedReading.of(sensor, group, receiver, config, counted))));
+        return submit(config, reading)
+                .thenCompose(submitted -> counted(config, reading, submitted))
+                .thenApply(answer -> answer.map(counted -> SignedReading.of(sensor, group, receiver, config, counted)));
+    }
+
+    private CompletableFuture<Answer<Reading>> counted(
+            FusionConfig config, Reading reading, Answer<List<FusionStatus>> submitted) {
+        if (submitted.isDone()) {
+            FusionStatus status = submitted.orThrow().get(0);
+            return CompletableFuture.completedFuture(
+                    status == FusionStatus.ACCEPTED ? Answer.done(reading) : Answer.refused(Statuses.of(status), ""));
+        }
+        return client.submit(new GetReading(config.channel(), config.digest(), client.id(), reading.round()))
+                .thenApply(earlier -> earlier.isDone() ? earlier : submitted.with(reading));
     }
 
     /**
-     * Asks whether a sensor sent the order what it signed to this identity; if not, the sensor is accused with proof. {@link Reply#isDone()}
+     * Asks whether a sensor sent the order what it signed to this identity; if not, the sensor is accused with proof. {@link Answer#isDone()}
      * says so; {@link FusionStatus#READINGS_AGREE} is the answer about an honest sensor.
      */
-    public CompletableFuture<Reply> show(SignedReading reading) {
-        return ask(FusionCommands.show(reading));
+    public CompletableFuture<Answer<Done>> show(SignedReading reading) {
+        return client.submit(new ShowReading(reading));
     }
 
     /**
-     * Closes rounds of a channel that this identity owns; the results come without their regions.
+     * Closes rounds of a channel that this identity owns; the results come without their regions. If no round is open,
+     * the command is refused with the gravest status.
      *
-     * @param rounds 1 to {@link FusionCommands#ROUNDS_PER_COMMAND_MAX}
+     * @param rounds 1 to {@link FusionRequests#ROUNDS_PER_COMMAND_MAX}
      */
-    public CompletableFuture<FusionAnswer<List<RoundAnswer>>> close(String channel, List<Long> rounds) {
-        return ask(FusionCommands.close(channel, rounds)).thenApply(FusionAnswer::rounds);
+    public CompletableFuture<Answer<List<RoundAnswer>>> close(String channel, List<Long> rounds) {
+        return client.submit(new CloseRounds(channel, rounds));
     }
 
-    /** The results of rounds, without their regions. */
-    public CompletableFuture<FusionAnswer<List<RoundAnswer>>> rounds(String channel, List<Long> rounds) {
-        return ask(FusionCommands.getRounds(channel, rounds, false)).thenApply(FusionAnswer::rounds);
+    /** The results of distinct rounds, without their regions. */
+    public CompletableFuture<Answer<List<RoundAnswer>>> rounds(String channel, List<Long> rounds) {
+        return client.submit(new GetRounds(channel, rounds));
     }
 
-    /** The result of one round, with its regions. */
-    public CompletableFuture<FusionAnswer<List<RoundAnswer>>> round(String channel, long round) {
-        return ask(FusionCommands.getRounds(channel, List.of(round), true)).thenApply(FusionAnswer::rounds);
+    /** The result of one round, with its regions. Without one, the answer says whether the round is open or forgotten. */
+    public CompletableFuture<Answer<ClosedRound>> round(String channel, long round) {
+        return client.submit(new GetRound(channel, round));
     }
 
     /** What is known about a sensor, and the newest evidence against it. */
-    public CompletableFuture<FusionAnswer<SensorFile>> evidence(String channel, ClientId sensor) {
-        return ask(FusionCommands.getEvidence(channel, sensor)).thenApply(FusionAnswer::sensorFile);
+    public CompletableFuture<Answer<SensorFile>> evidence(String channel, ClientId sensor) {
+        return client.submit(new GetEvidence(channel, sensor));
     }
 
     /** Subscribes to every round of a channel that closes from now on. */
     public Client.Subscription listen(String channel, Consumer<ClosedRound> listener) {
-        return client.subscribe(
-                FusionService.topic(channel),
-                event -> ClosedRound.decode(event.payload()).ifPresent(listener));
+        return client.on(ClosedRound.class, channel, listener);
     }
 
     /**
@@ -126,12 +151,9 @@ public final class FusionClient {
      * more at stake.
      */
     public Client.Subscription onRemovals(Consumer<String> listener) {
-        return client.subscribe(
-                FusionService.removals(client.id()),
-                event -> listener.accept(event.payload().toStringUtf8()));
-    }
-
-    private CompletableFuture<Reply> ask(ByteString payload) {
-        return client.submit(FusionService.TAG, payload);
+        return client.on(
+                ChannelRemoved.class,
+                ChannelRemoved.subject(client.id()),
+                removed -> listener.accept(removed.channel()));
     }
 }

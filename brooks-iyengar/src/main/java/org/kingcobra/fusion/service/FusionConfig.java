@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * A channel in one epoch. Sensors sign its {@link #digest()} with their readings, so a reading is judged by the rules that it was signed
@@ -18,10 +19,8 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra fusion configuration");
 
     public FusionConfig {
-        checkArgument(LegalNames.isLegal(channel), "expected the name of a channel, got %s", channel);
+        LegalNames.check(channel);
         checkArgument(epoch >= FIRST_EPOCH, "expected an epoch from %s, got %s", FIRST_EPOCH, epoch);
-        FusionStatus status = rules.check();
-        checkArgument(status == FusionStatus.ACCEPTED, "expected legal rules for %s: %s", channel, status);
     }
 
     /** What {@link FusionService} makes of the first command to create a channel; later ones get later epochs. */
@@ -32,7 +31,7 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
     public Digest digest() {
         return Digest.hasher()
                 .addSized(DOMAIN)
-                .add(ConfigMessages.toMessage(this).toByteString())
+                .add(RecordCodec.of(FusionConfig.class).encode(this))
                 .digest();
     }
 

@@ -31,21 +31,22 @@ final class FusionLimits {
 
     static final int OPEN_ROUNDS_MAX = 256;
 
-    static final int ROUNDS_PER_COMMAND_MAX = OPEN_ROUNDS_MAX;
+    /** One deadline begins no further round after this many sensors times rounds. That leaves work for accusations. */
+    static final int READINGS_CLOSED_PER_TIMER = 1_024;
 
-    /** Sensors times rounds closed by deadline in one advance of agreed time; the rest waits for the next. */
-    static final int READINGS_CLOSED_PER_ADVANCE_MAX = 4_096;
-
-    /** Encoded rounds in one answer; those for which there is no room are to be asked for again. */
-    static final int ROUND_BYTES_PER_REPLY_MAX = 900 << 10;
+    /**
+     * The other limits allow about 800 MB as the kit counts, and one client may hold half of the capacity. So no sensor is
+     * refused for the bytes of others.
+     */
+    static final long CAPACITY_BYTES = 2L << 30;
 
     // Steps of work beside the changes of state, as the benchmark `bench costs` measures them.
 
-    /** To decode, check, digest and encode the rules of a channel, beside its sensors. */
+    /** To digest, index and copy the rules of a channel, beside its sensors. */
     static final int CHANNEL_STEPS = 3_000;
 
     /** The same for one sensor. */
-    static final int RULE_STEPS = 250;
+    static final int RULE_STEPS = 120;
 
     /** To look up one reading or round that a command names. */
     static final int LOOK_UP_STEPS = 200;
@@ -69,7 +70,7 @@ final class FusionLimits {
         return 2 * openRoundsMax(sensors);
     }
 
-    /** To decode or encode a whole configuration. */
+    /** To make and keep a whole configuration. */
     static long ruleSteps(int sensors) {
         return CHANNEL_STEPS + (long) sensors * RULE_STEPS;
     }

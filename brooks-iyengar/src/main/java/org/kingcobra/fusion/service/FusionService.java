@@ -1,17 +1,27 @@
 package org.kingcobra.fusion.service;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.fusion.wire.FusionCommand;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetReading;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.FusionState.RoundKey;
+import org.kingcobra.fusion.service.FusionState.SensorKey;
+import org.kingcobra.fusion.service.Rounds.Deadline;
 
 /**
  * Fuses the readings of sensors in rounds, on the group's one order. Every replica sees one reading for each sensor and round, so a sensor
@@ -19,66 +29,49 @@ import org.kingcobra.fusion.wire.FusionCommand;
  * of the channel should look at. Accuses a sensor ({@link SensorAccused}) of nothing but telling a receiver something else than the order,
  * and of breaking its contract over several rounds.
  *
- * <p>Commands: {@link Channels}, {@link Readings}, {@link Queries}; what is held against sensors: {@link SensorStatistics}.
+ * <p>A reading belongs to the client whose command submits it, also through another service or a timer. No evidence rests on
+ * the envelope of a reading: see {@link EquivocationProof}. {@link FusionRequests} lists the requests.
  */
-public final class FusionService implements Service {
+public final class FusionService {
     /** The most sensors of one channel. */
     public static final int SENSORS_PER_CHANNEL_MAX = FusionLimits.SENSORS_PER_CHANNEL_MAX;
 
     public static final int TAG = 3;
     public static final String NAME = "fusion";
-    public static final Mount MOUNT = new Mount(TAG, NAME, FusionService::new);
+    public static final Mount MOUNT = Services.mount(TAG, NAME, FusionService::new);
 
     private final FusionState state;
-    private final Channels channels;
-    private final Deadlines deadlines;
-    private final Readings readings;
-    private final Queries queries;
 
-    public FusionService(StateSpace space) {
-        state = new FusionState(space);
-        channels = new Channels(state);
-        deadlines = new Deadlines(state);
-        readings = new Readings(state, deadlines);
-        queries = new Queries(state);
+    private FusionService(Definition service) {
+        service.capacity(FusionLimits.CAPACITY_BYTES);
+        state = new FusionState(service);
+        Channels channels = new Channels(state);
+        Readings readings = new Readings(state);
+        Queries queries = new Queries(state);
+        service.command(CreateChannel.class, channels::create);
+        service.command(ReconfigureChannel.class, channels::reconfigure);
+        service.action(DeleteChannel.class, channels::delete);
+        service.command(SubmitReadings.class, readings::submit);
+        service.action(ShowReading.class, readings::show);
+        service.command(
+                CloseRounds.class,
+                (close, call) ->
+                        new Rounds(state, state.owned(close.channel(), call), call).closeByOwner(close.rounds()));
+        service.timer(
+                Deadline.class,
+                (due, call) -> new Rounds(state, state.channel(due.round().channel()), call).closeDue(due));
+        service.query(GetChannel.class, queries::channel);
+        service.query(GetRound.class, queries::round);
+        service.query(GetRounds.class, queries::rounds);
+        service.query(GetReading.class, readings::counted);
+        service.query(GetEvidence.class, queries::evidence);
+        service.event(ClosedRound.class);
+        service.event(ChannelRemoved.class);
     }
 
     /** Where the closed rounds of a channel are published. */
     public static String topic(String channel) {
-        return NAME + "/" + channel;
-    }
-
-    /** Where the names of an owner's channels are published that were removed without the owner's doing. */
-    static String removals(ClientId owner) {
-        return NAME + "-removals/" + HexFormat.of().formatHex(owner.key().toByteArray());
-    }
-
-    @Override
-    public Reply apply(Ordered command, Context context) {
-        FusionCommand decoded;
-        try {
-            decoded = FusionCommand.parseFrom(command.payload());
-        } catch (InvalidProtocolBufferException e) {
-            return Reply.malformed("expected a FusionCommand");
-        }
-        return switch (decoded.getCommandCase()) {
-            case CREATE_CHANNEL -> channels.create(decoded.getCreateChannel(), command, context);
-            case RECONFIGURE -> channels.reconfigure(decoded.getReconfigure(), command);
-            case DELETE_CHANNEL -> channels.delete(decoded.getDeleteChannel(), command);
-            case SUBMIT_READINGS -> readings.submit(decoded.getSubmitReadings(), command, context);
-            case SHOW_READING -> readings.show(decoded.getShowReading(), command, context);
-            case CLOSE_ROUNDS -> queries.close(decoded.getCloseRounds(), command, context);
-            case GET_CHANNEL -> queries.channel(decoded.getGetChannel());
-            case GET_ROUNDS -> queries.rounds(decoded.getGetRounds());
-            case GET_EVIDENCE -> queries.evidence(decoded.getGetEvidence());
-            case COMMAND_NOT_SET -> Reply.malformed("expected one of the commands of FusionCommand");
-        };
-    }
-
-    @Override
-    public void onTime(Ordered cause, Context context) {
-        deadlines.closeDue(cause.agreedTimeMicros(), context);
-        channels.removeLapsed(cause.agreedTimeMicros(), context);
+        return NamedRequest.topic(ClosedRound.class, channel);
     }
 
     /** The channel as it is now. */
@@ -88,7 +81,7 @@ public final class FusionService implements Service {
 
     /** A closed round that is still kept. */
     public Optional<ClosedRound> round(String channel, long round) {
-        return state.result(new RoundKey(channel, round)).map(kept -> kept.whole(state.scratch));
+        return state.results.get(new RoundKey(channel, round)).map(kept -> kept.whole(state.scratch));
     }
 
     /** What is known about a sensor of a channel; all zero for one that never took part. */

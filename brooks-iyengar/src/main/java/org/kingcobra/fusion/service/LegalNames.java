@@ -1,7 +1,7 @@
 package org.kingcobra.fusion.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.fusion.service.FusionLimits.NAME_LENGTH_MAX;
-import static org.kingcobra.fusion.service.FusionLimits.UNIT_LENGTH_MAX;
 
 import com.google.common.base.CharMatcher;
 
@@ -14,12 +14,11 @@ final class LegalNames {
 
     private LegalNames() {}
 
-    static boolean isLegal(String name) {
-        return !name.isEmpty() && name.length() <= NAME_LENGTH_MAX && ALLOWED.matchesAllOf(name);
-    }
-
-    /** Units are written in many scripts; control characters are in none. */
-    static boolean isUnit(String unit) {
-        return unit.length() <= UNIT_LENGTH_MAX && CharMatcher.javaIsoControl().matchesNoneOf(unit);
+    static void check(String name) {
+        checkArgument(name.length() <= NAME_LENGTH_MAX, "expected a name of at most %s characters", NAME_LENGTH_MAX);
+        checkArgument(
+                !name.isEmpty() && ALLOWED.matchesAllOf(name),
+                "expected a name of A-Z a-z 0-9 _ . : -, got '%s'",
+                name);
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.fusion.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.Optional;
 import org.kingcobra.fusion.Interval;
 
@@ -19,13 +21,19 @@ public record ReadingLimits(long validMin, long validMax, long minWidth, long ma
     /** Everything that can be fused at all. */
     public static final ReadingLimits ANY = new ReadingLimits(-Interval.LIMIT, Interval.LIMIT, 0, 2 * Interval.LIMIT);
 
-    boolean areConsistent() {
-        return validMin >= -Interval.LIMIT
-                && validMax <= Interval.LIMIT
-                && validMin <= validMax
-                && minWidth >= 0
-                && minWidth <= maxWidth
-                && minWidth <= validMax - validMin;
+    public ReadingLimits {
+        checkArgument(
+                validMin >= -Interval.LIMIT
+                        && validMax <= Interval.LIMIT
+                        && validMin <= validMax
+                        && minWidth >= 0
+                        && minWidth <= maxWidth
+                        && minWidth <= validMax - validMin,
+                "expected limits that some reading can keep, got values from %s to %s and widths from %s to %s",
+                validMin,
+                validMax,
+                minWidth,
+                maxWidth);
     }
 
     public Optional<Violation> violation(long lo, long hi) {

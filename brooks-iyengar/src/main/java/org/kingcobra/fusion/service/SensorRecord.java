@@ -1,6 +1,5 @@
 package org.kingcobra.fusion.service;
 
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.fusion.ContractSprt;
 import org.kingcobra.fusion.DriftCusum;
 
@@ -50,9 +49,6 @@ public record SensorRecord(Counts counts, ContractSprt contract, DriftCusum drif
 
     static final SensorRecord NEW = new SensorRecord(Counts.NONE, ContractSprt.start(), DriftCusum.start());
 
-    static final Codec<SensorRecord> CODEC = Codec.message(
-            org.kingcobra.fusion.wire.SensorRecord.parser(), SensorRecord::toMessage, SensorRecord::fromMessage);
-
     SensorRecord plus(Counts more) {
         return new SensorRecord(counts.plus(more), contract, drift);
     }
@@ -60,35 +56,5 @@ public record SensorRecord(Counts counts, ContractSprt contract, DriftCusum drif
     /** With the same counts, and tests that have seen nothing yet. */
     SensorRecord untested() {
         return new SensorRecord(counts, ContractSprt.start(), DriftCusum.start());
-    }
-
-    org.kingcobra.fusion.wire.SensorRecord toMessage() {
-        return org.kingcobra.fusion.wire.SensorRecord.newBuilder()
-                .setCompared(counts.compared)
-                .setOmitted(counts.omitted)
-                .setRefused(counts.refused)
-                .setBroken(counts.broken)
-                .setConvictions(counts.convictions)
-                .setEquivocations(counts.equivocations)
-                .setInformationPermilleSum(counts.informationPermilleSum)
-                .setContractMicros(contract.logRatioMicros())
-                .setHasConvicted(contract.hasConvicted())
-                .setDriftAboveMicros(drift.aboveMicros())
-                .setDriftBelowMicros(drift.belowMicros())
-                .build();
-    }
-
-    static SensorRecord fromMessage(org.kingcobra.fusion.wire.SensorRecord message) {
-        return new SensorRecord(
-                new Counts(
-                        message.getCompared(),
-                        message.getOmitted(),
-                        message.getRefused(),
-                        message.getBroken(),
-                        message.getConvictions(),
-                        message.getEquivocations(),
-                        message.getInformationPermilleSum()),
-                new ContractSprt(message.getContractMicros(), message.getHasConvicted()),
-                new DriftCusum(message.getDriftAboveMicros(), message.getDriftBelowMicros()));
     }
 }

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Context;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.fusion.ContractSprt;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
@@ -16,6 +16,7 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionScratch;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ClosedRound.Watch;
+import org.kingcobra.fusion.service.FusionState.KeptReading;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /**
@@ -155,7 +156,7 @@ final class SensorStatistics {
     }
 
     /** Keeps what was found, and accuses: each sensor once, of the last round that convicts it. */
-    void end(Context context) {
+    void end(Invocation call) {
         if (doubt > 0) {
             state.doubts.put(channel.name(), doubt);
         } else {
@@ -165,6 +166,6 @@ final class SensorStatistics {
             book.setRecord(channel.key(sensor), records.get(sensor));
         }
         accused.forEach((sensor, evidence) -> book.accuse(
-                channel.key(sensor), AccusationKind.BROKEN_CONTRACT, evidence.round(), evidence.encode(), context));
+                channel.key(sensor), AccusationKind.BROKEN_CONTRACT, evidence.round(), evidence.encode(), call));
     }
 }

@@ -1,14 +1,12 @@
 package org.kingcobra.fusion.service;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * A reading that a sensor signed to one receiver, outside the order: for receivers that cannot wait for the round to close. If the sensor
@@ -18,13 +16,12 @@ import org.kingcobra.bft.state.Codec;
  */
 public record SignedReading(
         ClientId sensor, ClientId receiver, String channel, Digest rules, Reading reading, ByteString signature) {
-    static final Codec<SignedReading> CODEC = Codec.message(
-            org.kingcobra.fusion.wire.SignedReading.parser(), SignedReading::toMessage, SignedReading::fromMessage);
+    private static final RecordCodec<SignedReading> CODEC = RecordCodec.of(SignedReading.class);
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra reading to one receiver 1");
 
     public SignedReading {
-        checkArgument(LegalNames.isLegal(channel), "expected the name of a channel, got %s", channel);
+        LegalNames.check(channel);
     }
 
     /**
@@ -49,7 +46,7 @@ public record SignedReading(
 
     /** Empty for bytes that are no signed reading. */
     public static Optional<SignedReading> decode(ByteString bytes) {
-        return Decoding.attempt(() -> CODEC.decode(bytes));
+        return CODEC.tryDecode(bytes);
     }
 
     /** The rules name the channel. */
@@ -64,29 +61,5 @@ public record SignedReading(
                 .add(reading.lo())
                 .add(reading.hi())
                 .digest();
-    }
-
-    org.kingcobra.fusion.wire.SignedReading toMessage() {
-        return org.kingcobra.fusion.wire.SignedReading.newBuilder()
-                .setSensor(sensor.key())
-                .setReceiver(receiver.key())
-                .setChannel(channel)
-                .setRules(rules.bytes())
-                .setRound(reading.round())
-                .setLo(reading.lo())
-                .setHi(reading.hi())
-                .setSignature(signature)
-                .build();
-    }
-
-    /** Throws {@link IllegalArgumentException} for a message that is no value. */
-    static SignedReading fromMessage(org.kingcobra.fusion.wire.SignedReading message) {
-        return new SignedReading(
-                new ClientId(message.getSensor()),
-                new ClientId(message.getReceiver()),
-                message.getChannel(),
-                new Digest(message.getRules()),
-                new Reading(message.getRound(), message.getLo(), message.getHi()),
-                message.getSignature());
     }
 }

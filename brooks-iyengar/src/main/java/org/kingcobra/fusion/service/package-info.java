@@ -6,6 +6,8 @@
  * <p>Open {@link org.kingcobra.fusion.service.FusionService} first, {@link org.kingcobra.fusion.service.FusionClient} to use it.
  */
 @NullMarked
+@Namespace("fusion")
 package org.kingcobra.fusion.service;
 
 import org.jspecify.annotations.NullMarked;
+import org.kingcobra.bft.schema.Namespace;

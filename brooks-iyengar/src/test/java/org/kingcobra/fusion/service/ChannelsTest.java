@@ -1,24 +1,36 @@
 package org.kingcobra.fusion.service;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
 import static org.kingcobra.fusion.service.FusionRig.STRANGER;
+import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
+import static org.kingcobra.fusion.service.FusionRig.configOf;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 class ChannelsTest {
     private static final long DAY_MICROS = 86_400_000_000L;
@@ -26,14 +38,13 @@ class ChannelsTest {
     private final FusionRig rig = FusionRig.empty();
 
     private Reply create(String channel, ChannelRules rules) {
-        return rig.execute(OWNER, FusionCommands.create(channel, rules));
+        return rig.execute(OWNER, new CreateChannel(channel, rules));
     }
 
-    private void assertRefused(FusionStatus expected, ChannelRules rules) {
-        Reply reply = create(ROOM, rules);
-        assertEquals(Optional.of(expected), FusionStatus.of(reply.status()));
-        assertEquals(false, reply.effective());
-        assertEquals(Optional.empty(), rig.service().config(ROOM));
+    private static void assertIllegal(String expected, Executable construction) {
+        String message = String.valueOf(
+                assertThrows(IllegalArgumentException.class, construction).getMessage());
+        assertTrue(message.contains(expected), message);
     }
 
     private static ChannelRules withUnit(String name, int scale) {
@@ -58,7 +69,7 @@ class ChannelsTest {
     void whoSignsTheCreationOwnsTheChannelInItsFirstEpoch() {
         Reply reply = create(ROOM, rules(4, 1));
         FusionConfig expected = FusionConfig.first(ROOM, OWNER.id(), rules(4, 1));
-        assertEquals(Optional.of(expected), FusionAnswer.config(reply).value());
+        assertEquals(expected, configOf(reply));
         assertEquals(Optional.of(expected), rig.service().config(ROOM));
         assertEquals(1, expected.epoch());
     }
@@ -66,7 +77,7 @@ class ChannelsTest {
     @Test
     void aChannelIsCreatedOnceAndNobodyTakesItOver() {
         create(ROOM, rules(4, 1));
-        Reply again = rig.execute(STRANGER, FusionCommands.create(ROOM, rules(4, 1)));
+        Reply again = rig.execute(STRANGER, new CreateChannel(ROOM, rules(4, 1)));
         assertTrue(again.is(FusionStatus.CHANNEL_EXISTS));
         assertEquals(OWNER.id(), rig.service().config(ROOM).orElseThrow().owner());
     }
@@ -77,9 +88,9 @@ class ChannelsTest {
             assertTrue(create("channel-" + i, rules(1, 0)).isDone());
         }
         assertTrue(create("one-more", rules(1, 0)).is(FusionStatus.TOO_MANY_CHANNELS));
-        assertTrue(rig.execute(STRANGER, FusionCommands.create("one-more", rules(1, 0)))
+        assertTrue(rig.execute(STRANGER, new CreateChannel("one-more", rules(1, 0)))
                 .isDone());
-        assertTrue(rig.execute(OWNER, FusionCommands.delete("channel-0")).isDone());
+        assertTrue(rig.execute(OWNER, new DeleteChannel("channel-0")).isDone());
         assertTrue(create("channel-0", rules(1, 0)).isDone());
     }
 
@@ -89,7 +100,7 @@ class ChannelsTest {
         rig.harness.advanceTo(DAY_MICROS);
         for (int i = 0; i < FusionLimits.PLACES.places(); i++) {
             Identity owner = ServiceHarness.identity("owner " + i / FusionLimits.PLACES.placesPerOwner());
-            assertTrue(rig.execute(owner, FusionCommands.create("channel-" + i, rules(1, 0)))
+            assertTrue(rig.execute(owner, new CreateChannel("channel-" + i, rules(1, 0)))
                     .isDone());
         }
         assertTrue(create("one-more", rules(1, 0)).is(FusionStatus.NO_PLACE_FOR_A_CHANNEL));
@@ -102,12 +113,11 @@ class ChannelsTest {
     @Test
     void aChannelThatNobodyUsesLapsesAndOneThatTakesReadingsStays() {
         create(ROOM, rules(1, 0));
-        FusionConfig attic =
-                FusionAnswer.config(create("attic", rules(1, 0))).value().orElseThrow();
+        FusionConfig attic = configOf(create("attic", rules(1, 0)));
         long idle = FusionLimits.PLACES.idleMicros();
         rig.harness.advanceTo(idle); // nobody knew the time before
         rig.harness.advanceTo(idle + idle / 2);
-        rig.execute(sensor(1), FusionCommands.submit(attic, List.of(new Reading(0, 1, 2))));
+        rig.execute(sensor(1), new SubmitReadings(attic, List.of(new Reading(0, 1, 2))));
         rig.harness.advanceTo(2 * idle - 1);
         assertTrue(rig.service().config(ROOM).isPresent());
         rig.harness.advanceTo(2 * idle);
@@ -120,49 +130,49 @@ class ChannelsTest {
         rig.harness.advanceTo(DAY_MICROS);
         var before = contents();
         ChannelRules rules = rules(3, 1).with(new CloseRule(true, 1_000));
-        FusionConfig config = FusionAnswer.config(create(ROOM, rules)).value().orElseThrow();
+        FusionConfig config = configOf(create(ROOM, rules));
         rig.useConfig(config);
         for (long round = 0; round < 5; round++) {
             rig.submitAll(round, new long[] {1, 2}, new long[] {1, 2}, new long[] {5, 6});
         }
         rig.submitAll(5, new long[] {1, 2}, new long[] {1, 2});
         assertEquals(1, rig.evidence(3).size());
-        assertTrue(rig.execute(STRANGER, FusionCommands.delete(ROOM)).is(FusionStatus.NOT_THE_OWNER));
-        assertTrue(rig.execute(OWNER, FusionCommands.delete("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
-        assertTrue(rig.execute(OWNER, FusionCommands.delete(ROOM)).isDone());
+        assertTrue(rig.execute(STRANGER, new DeleteChannel(ROOM)).is(FusionStatus.NOT_THE_OWNER));
+        assertTrue(rig.execute(OWNER, new DeleteChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(rig.execute(OWNER, new DeleteChannel(ROOM)).isDone());
         assertEquals(before, contents());
         rig.harness.advanceTo(2 * DAY_MICROS);
     }
 
-    /** Every collection of the service, but for the number of the last epoch, which is never used again. */
+    /** Every collection of the service, but for the numbers of the last epoch and timer, which are never used again. */
     private java.util.SortedMap<String, List<Page>> contents() {
         var contents = rig.harness.snapshot().byCollection();
-        contents.keySet().removeIf(name -> !name.startsWith(FusionService.NAME + "/") || name.endsWith("/last-epoch"));
+        contents.keySet()
+                .removeIf(name -> !name.startsWith(FusionService.NAME + "/")
+                        || name.endsWith("/$id")
+                        || name.endsWith("/$timer"));
         return contents;
     }
 
     /** Otherwise readings that an honest sensor signed for the old channel would contradict those for the new one. */
     @Test
     void aChannelThatIsDeletedAndCreatedAgainHasOtherRules() {
-        FusionConfig old =
-                FusionAnswer.config(create(ROOM, rules(1, 0))).value().orElseThrow();
+        FusionConfig old = configOf(create(ROOM, rules(1, 0)));
         rig.useConfig(old);
         SignedReading told = rig.told(1, STRANGER, new Reading(0, 1, 2));
-        rig.execute(OWNER, FusionCommands.delete(ROOM));
-        FusionConfig anew =
-                FusionAnswer.config(create(ROOM, rules(1, 0))).value().orElseThrow();
+        rig.execute(OWNER, new DeleteChannel(ROOM));
+        FusionConfig anew = configOf(create(ROOM, rules(1, 0)));
         assertEquals(false, old.digest().equals(anew.digest()));
         rig.useConfig(anew);
-        assertTrue(rig.submit(1, 0, 7, 8).isDone());
+        assertAccepted(rig.submit(1, 0, 7, 8));
         assertTrue(rig.show(STRANGER, told).is(FusionStatus.SIGNED_UNDER_OTHER_RULES));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "two words", "a;b", "a,b", "a\nb", "naïve", "fusion/room"})
     void namesThatBreakALineOfTextAreRefused(String name) {
-        assertTrue(create(name, rules(1, 0)).is(FusionStatus.NAME_IS_ILLEGAL));
-        assertRefused(
-                FusionStatus.NAME_IS_ILLEGAL, withSensors(new Sensor(sensor(1).id(), name)));
+        assertIllegal("a name", () -> create(name, rules(1, 0)));
+        assertIllegal("a name", () -> withSensors(new Sensor(sensor(1).id(), name)));
     }
 
     @Test
@@ -175,122 +185,86 @@ class ChannelsTest {
     void namesAreBounded() {
         String longest = "n".repeat(FusionLimits.NAME_LENGTH_MAX);
         assertTrue(create(longest, rules(1, 0)).isDone());
-        assertTrue(create(longest + "n", rules(1, 0)).is(FusionStatus.NAME_IS_ILLEGAL));
-        assertRefused(FusionStatus.NAME_IS_ILLEGAL, withUnit("u".repeat(FusionLimits.UNIT_LENGTH_MAX + 1), 1));
-        assertRefused(FusionStatus.NAME_IS_ILLEGAL, withUnit("bell\u0007", 1));
+        assertIllegal("a name", () -> create(longest + "n", rules(1, 0)));
+        assertIllegal("a unit", () -> withUnit("u".repeat(FusionLimits.UNIT_LENGTH_MAX + 1), 1));
+        assertIllegal("a unit", () -> withUnit("bell\u0007", 1));
     }
 
     @Test
     void aScaleThatALongCannotHoldIsRefused() {
-        assertRefused(FusionStatus.SCALE_OUT_OF_RANGE, withUnit("Cel", FusionLimits.SCALE_MAX + 1));
-        assertRefused(FusionStatus.SCALE_OUT_OF_RANGE, withUnit("Cel", -1));
+        assertIllegal("a scale", () -> withUnit("Cel", FusionLimits.SCALE_MAX + 1));
+        assertIllegal("a scale", () -> withUnit("Cel", -1));
     }
 
     @Test
     void aChannelNeedsASensorAndHasABoundedNumber() {
-        assertRefused(FusionStatus.NUMBER_OF_SENSORS_OUT_OF_RANGE, withSensors());
-        assertRefused(FusionStatus.NUMBER_OF_SENSORS_OUT_OF_RANGE, rules(FusionLimits.SENSORS_PER_CHANNEL_MAX + 1, 1));
+        assertIllegal("1 to 1024 sensors", () -> withSensors());
+        assertIllegal("1 to 1024 sensors", () -> rules(FusionLimits.SENSORS_PER_CHANNEL_MAX + 1, 1));
     }
 
     @Test
     void aSensorThatIsListedTwiceWouldVoteTwice() {
         Sensor first = new Sensor(sensor(1).id(), "a");
-        assertRefused(
-                FusionStatus.SENSOR_LISTED_TWICE,
-                withSensors(first, new Sensor(sensor(1).id(), "b")));
-        assertRefused(
-                FusionStatus.SENSOR_LISTED_TWICE,
-                withSensors(first, new Sensor(sensor(2).id(), "a")));
+        assertIllegal("once", () -> withSensors(first, new Sensor(sensor(1).id(), "b")));
+        assertIllegal("once", () -> withSensors(first, new Sensor(sensor(2).id(), "a")));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 2, 3, 4, Integer.MAX_VALUE})
     void tauOfHalfTheSensorsOrMoreIsRefused(int tau) {
-        assertRefused(FusionStatus.TAU_NOT_BELOW_HALF_OF_SENSORS, rules(4, tau));
+        assertIllegal("a tau", () -> rules(4, tau));
     }
 
     @Test
     void limitsThatNoReadingCanMeetAreRefused() {
-        for (ReadingLimits limits : List.of(
-                new ReadingLimits(1, 0, 0, 1),
-                new ReadingLimits(0, 10, -1, 1),
-                new ReadingLimits(0, 10, 3, 2),
-                new ReadingLimits(0, 10, 11, 12),
-                new ReadingLimits(-Interval.LIMIT - 1, 0, 0, 1),
-                new ReadingLimits(0, Interval.LIMIT + 1, 0, 1),
-                new ReadingLimits(Long.MIN_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE))) {
-            assertRefused(FusionStatus.LIMITS_CONTRADICT_EACH_OTHER, rules(4, 1).with(limits));
+        for (long[] limits : new long[][] {
+            {1, 0, 0, 1},
+            {0, 10, -1, 1},
+            {0, 10, 3, 2},
+            {0, 10, 11, 12},
+            {-Interval.LIMIT - 1, 0, 0, 1},
+            {0, Interval.LIMIT + 1, 0, 1},
+            {Long.MIN_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE}
+        }) {
+            assertIllegal("limits", () -> new ReadingLimits(limits[0], limits[1], limits[2], limits[3]));
         }
     }
 
     @Test
     void deadlinesAreBounded() {
-        assertRefused(FusionStatus.DEADLINE_OUT_OF_RANGE, rules(4, 1).with(new CloseRule(true, -1)));
-        assertRefused(
-                FusionStatus.DEADLINE_OUT_OF_RANGE,
-                rules(4, 1).with(CloseRule.completeOrAfter(FusionLimits.DEADLINE_MICROS_MAX + 1)));
+        assertIllegal("a deadline", () -> rules(4, 1).with(new CloseRule(true, -1)));
+        assertIllegal(
+                "a deadline", () -> rules(4, 1).with(CloseRule.completeOrAfter(FusionLimits.DEADLINE_MICROS_MAX + 1)));
     }
 
     @Test
     void theFirstRoundIsBounded() {
-        assertRefused(FusionStatus.FIRST_ROUND_OUT_OF_RANGE, rules(4, 1).from(-1));
-        assertRefused(FusionStatus.FIRST_ROUND_OUT_OF_RANGE, rules(4, 1).from(FusionLimits.ROUND_MAX + 1));
-    }
-
-    @Test
-    void rulesAreTestedInTheOrderOfTheStatuses() {
-        // everything is wrong: each repair uncovers the next status
-        ChannelRules wrong = new ChannelRules(
-                new ChannelRules.Unit("\n", 99),
-                List.of(),
-                1,
-                new ReadingLimits(1, 0, 0, 0),
-                rules(1, 0).estimator(),
-                new CloseRule(false, -1),
-                -1);
-        assertEquals(FusionStatus.NAME_IS_ILLEGAL, wrong.check());
-        ChannelRules named = new ChannelRules(
-                new ChannelRules.Unit("Cel", 99),
-                List.of(),
-                1,
-                wrong.limits(),
-                wrong.estimator(),
-                wrong.closeRule(),
-                -1);
-        assertEquals(FusionStatus.SCALE_OUT_OF_RANGE, named.check());
-        ChannelRules scaled = new ChannelRules(
-                new ChannelRules.Unit("Cel", 1),
-                List.of(),
-                1,
-                wrong.limits(),
-                wrong.estimator(),
-                wrong.closeRule(),
-                -1);
-        assertEquals(FusionStatus.NUMBER_OF_SENSORS_OUT_OF_RANGE, scaled.check());
-        ChannelRules peopled = new ChannelRules(
-                scaled.unit(), rules(2, 0).sensors(), 1, wrong.limits(), wrong.estimator(), wrong.closeRule(), -1);
-        assertEquals(FusionStatus.TAU_NOT_BELOW_HALF_OF_SENSORS, peopled.check());
+        assertIllegal("a first round", () -> rules(4, 1).from(-1));
+        assertIllegal("a first round", () -> rules(4, 1).from(FusionLimits.ROUND_MAX + 1));
     }
 
     @Test
     void onlyTheOwnerReconfigures() {
         create(ROOM, rules(4, 1));
-        Reply reply = rig.execute(STRANGER, FusionCommands.reconfigure(ROOM, rules(3, 1)));
+        Reply reply = rig.execute(STRANGER, new ReconfigureChannel(ROOM, rules(3, 1)));
         assertTrue(reply.is(FusionStatus.NOT_THE_OWNER));
         assertEquals(1, rig.service().config(ROOM).orElseThrow().epoch());
     }
 
     @Test
     void reconfiguringAnUnknownChannelIsRefused() {
-        assertTrue(rig.execute(OWNER, FusionCommands.reconfigure("nowhere", rules(4, 1)))
+        assertTrue(rig.execute(OWNER, new ReconfigureChannel("nowhere", rules(4, 1)))
                 .is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test
     void reconfiguringToAnIllegalConfigurationChangesNothing() {
         create(ROOM, rules(4, 1));
-        assertTrue(rig.execute(OWNER, FusionCommands.reconfigure(ROOM, rules(4, 2)))
-                .is(FusionStatus.TAU_NOT_BELOW_HALF_OF_SENSORS));
+        // A faulty client changes the bytes of tau, which follow the last sensor's name.
+        String legal = NamedRequest.payloadOf(new ReconfigureChannel(ROOM, rules(4, 1)))
+                .toString(ISO_8859_1);
+        ByteString illegal = ByteString.copyFrom(legal.replace("S4\u0018\u0001", "S4\u0018\u0002"), ISO_8859_1);
+        assertTrue(rig.execute(OWNER, illegal).is(HostStatus.MALFORMED_COMMAND));
         assertEquals(
                 Optional.of(FusionConfig.first(ROOM, OWNER.id(), rules(4, 1))),
                 rig.service().config(ROOM));
@@ -299,15 +273,16 @@ class ChannelsTest {
     @Test
     void aChannelIsFoundByName() {
         create(ROOM, rules(4, 1));
-        Reply found = rig.execute(STRANGER, FusionCommands.getChannel(ROOM));
-        assertEquals(rig.service().config(ROOM), FusionAnswer.config(found).value());
-        assertTrue(rig.execute(STRANGER, FusionCommands.getChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
+        Reply found = rig.execute(STRANGER, new GetChannel(ROOM));
+        assertEquals(rig.service().config(ROOM), Optional.of(configOf(found)));
+        assertTrue(rig.execute(STRANGER, new GetChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test
     void aCommandThatDoesNotDecodeIsMalformed() {
-        Reply reply = rig.execute(OWNER, com.google.protobuf.ByteString.copyFromUtf8("\u0001garbage"));
-        assertEquals("MALFORMED_COMMAND, without effect: expected a FusionCommand", reply.toString());
-        assertTrue(rig.execute(OWNER, com.google.protobuf.ByteString.EMPTY).is(HostStatus.MALFORMED_COMMAND));
+        for (ByteString body : List.of(ByteString.copyFromUtf8("\u0001garbage"), ByteString.EMPTY)) {
+            assertTrue(rig.execute(OWNER, new NamedRequest("fusion.CreateChannel", body).encode())
+                    .is(HostStatus.MALFORMED_COMMAND));
+        }
     }
 }

@@ -11,39 +11,53 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.fusion.service.Deadlines.DeadlineKey;
-import org.kingcobra.fusion.service.Deadlines.RoundDeadline;
-import org.kingcobra.fusion.service.FusionState.ChannelProgress;
-import org.kingcobra.fusion.service.FusionState.ReadingKey;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetReading;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /** Decoding is total: whatever the bytes, a value or a reason, and a refusal without a trace. */
 class DecodingProperties {
     private final FusionRig rig = FusionRig.of(3, 1);
 
     private List<ByteString> commands() {
-        return List.of(
-                FusionCommands.create("attic", FusionRig.rules(3, 1)),
-                FusionCommands.reconfigure(ROOM, FusionRig.rules(3, 1)),
-                FusionCommands.submit(rig.config(), List.of(new Reading(0, 1, 2), new Reading(1, 3, 4))),
-                FusionCommands.close(ROOM, List.of(0L, 1L)),
-                FusionCommands.getChannel(ROOM),
-                FusionCommands.getRounds(ROOM, List.of(0L), true),
-                FusionCommands.getEvidence(ROOM, sensor(1).id()),
-                FusionCommands.delete("attic"),
-                FusionCommands.show(rig.told(1, FusionRig.OWNER, new Reading(0, 1, 2))));
+        return Stream.of(
+                        new CreateChannel("attic", FusionRig.rules(3, 1)),
+                        new ReconfigureChannel(ROOM, FusionRig.rules(3, 1)),
+                        new SubmitReadings(rig.config(), List.of(new Reading(0, 1, 2), new Reading(1, 3, 4))),
+                        new CloseRounds(ROOM, List.of(0L, 1L)),
+                        new GetChannel(ROOM),
+                        new GetRounds(ROOM, List.of(0L)),
+                        new GetRound(ROOM, 0),
+                        new GetReading(ROOM, rig.config().digest(), sensor(1).id(), 0),
+                        new GetEvidence(ROOM, sensor(1).id()),
+                        new DeleteChannel("attic"),
+                        new ShowReading(rig.told(1, FusionRig.OWNER, new Reading(0, 1, 2))))
+                .map(NamedRequest::payloadOf)
+                .toList();
     }
 
     private void assertTotal(ByteString payload) {
@@ -57,20 +71,23 @@ class DecodingProperties {
     }
 
     @Property(tries = 200)
-    void anyBytesAreAnsweredAndARefusalChangesNothing(@ForAll @Size(max = 64) byte[] bytes) {
+    void anyBytesAreAnsweredAndARefusalChangesNothing(
+            @ForAll @IntRange(max = 10) int which, @ForAll @Size(max = 64) byte[] bytes) {
         assertTotal(ByteString.copyFrom(bytes));
+        String name = NamedRequest.decode(commands().get(which)).orElseThrow().name();
+        assertTotal(new NamedRequest(name, ByteString.copyFrom(bytes)).encode());
     }
 
     @Property(tries = 400)
     void aDamagedCommandIsAnsweredAndARefusalChangesNothing(
-            @ForAll @IntRange(max = 8) int which, @ForAll @IntRange(max = 4_000) int place, @ForAll byte value) {
+            @ForAll @IntRange(max = 10) int which, @ForAll @IntRange(max = 4_000) int place, @ForAll byte value) {
         byte[] bytes = commands().get(which).toByteArray();
         bytes[place % bytes.length] = value;
         assertTotal(ByteString.copyFrom(bytes));
     }
 
     @Property(tries = 200)
-    void aTruncatedCommandIsAnswered(@ForAll @IntRange(max = 8) int which, @ForAll @IntRange(max = 4_000) int length) {
+    void aTruncatedCommandIsAnswered(@ForAll @IntRange(max = 10) int which, @ForAll @IntRange(max = 4_000) int length) {
         ByteString whole = commands().get(which);
         assertTotal(whole.substring(0, length % whole.size()));
     }
@@ -82,26 +99,14 @@ class DecodingProperties {
                 .ifPresent(proof ->
                         assertFalse(proof.isAgainst(sensor(1).id(), ServiceHarness.groupId(), Ed25519.fastest())));
         ContractEvidence.decode(content).ifPresent(ContractEvidence::encode);
-        ClosedRound.decode(content).ifPresent(ClosedRound::key);
     }
 
     @Property(tries = 300)
     void anyBytesAreAValueOfStateOrMalformed(@ForAll @Size(max = 48) byte[] bytes) {
         ByteString content = ByteString.copyFrom(bytes);
-        for (Codec<?> codec : List.of(
-                RoundKey.CODEC,
-                ReadingKey.CODEC,
-                SensorKey.CODEC,
-                EvidenceBook.Key.CODEC,
-                DeadlineKey.CODEC,
-                ChannelProgress.CODEC,
-                RoundDeadline.CODEC,
-                KeptReading.CODEC,
-                KeptRound.CODEC,
-                SignedReading.CODEC,
-                SensorEvidence.CODEC,
-                SensorRecord.CODEC,
-                ClosedRound.CODEC)) {
+        for (Codec<?> codec : Services.declarations(FusionService.MOUNT).stream()
+                .flatMap(declared -> Stream.concat(Stream.of(declared.type()), declared.result().stream()))
+                .toList()) {
             assertDecodesTotally(codec, content);
         }
     }

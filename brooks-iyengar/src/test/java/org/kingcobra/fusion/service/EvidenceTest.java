@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
 import static org.kingcobra.fusion.service.FusionRig.STRANGER;
+import static org.kingcobra.fusion.service.FusionRig.assertBeyondTheLimits;
 import static org.kingcobra.fusion.service.FusionRig.interval;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
@@ -16,10 +17,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.fusion.ContractSprt;
 import org.kingcobra.fusion.Interval;
-import org.kingcobra.fusion.service.FusionAnswer.SensorFile;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.SensorFile;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /** What is held against a sensor over time, and what is not. */
 class EvidenceTest {
@@ -109,11 +112,11 @@ class EvidenceTest {
     void anOwnerWhoTightensTheLimitsSoThatNoSensorCanKeepThemAccusesNobody() {
         FusionConfig old = rig.config();
         rig.reconfigure(rules(4, 1).with(new ReadingLimits(-1_000, 1_000, 0, 5)));
-        assertTrue(rig.execute(sensor(1), FusionCommands.submit(old, List.of(new Reading(0, 10, 20))))
+        assertTrue(rig.execute(sensor(1), new SubmitReadings(old, List.of(new Reading(0, 10, 20))))
                 .is(FusionStatus.SIGNED_UNDER_OTHER_RULES));
         for (long round = 0; round < 20; round++) {
             for (int number = 1; number <= 4; number++) {
-                assertTrue(rig.submit(number, round, 10, 20).is(FusionStatus.BEYOND_THE_LIMITS));
+                assertBeyondTheLimits(rig.submit(number, round, 10, 20));
             }
             rig.close(round);
         }
@@ -125,7 +128,7 @@ class EvidenceTest {
     void aReadingOfASensorThatWasRemovedMeanwhileIsRefusedAndHeldAgainstNobody() {
         FusionConfig old = rig.config();
         rig.reconfigure(rules(3, 1));
-        assertTrue(rig.execute(sensor(4), FusionCommands.submit(old, List.of(new Reading(0, 300, 310))))
+        assertTrue(rig.execute(sensor(4), new SubmitReadings(old, List.of(new Reading(0, 300, 310))))
                 .is(FusionStatus.UNKNOWN_SENSOR));
         assertEquals(List.of(), rig.accused);
     }
@@ -167,12 +170,7 @@ class EvidenceTest {
         // 0.8 half widths from the middle of F = [90, 110], 0.35 of them allowed: 0.45 a round pass 3 in the seventh
         assertEquals(7, round);
         assertEquals(List.of(3), rig.watch(6).drifting());
-        assertEquals(
-                List.of(3),
-                ClosedRound.decode(rig.harness.events().get(6).payload())
-                        .orElseThrow()
-                        .watch()
-                        .drifting());
+        assertEquals(List.of(3), rig.published().get(6).watch().drifting());
         for (; round < 200; round++) {
             rig.submitAll(round, interval(90, 110), interval(90, 110), interval(90, 110), interval(98, 118));
             rig.close(round);
@@ -247,25 +245,17 @@ class EvidenceTest {
         rounds(0, 4, OFF);
         rig.submit(4, 4, 10, 20);
         rig.show(STRANGER, rig.told(4, STRANGER, new Reading(4, 11, 21)));
-        Reply reply =
-                rig.execute(STRANGER, FusionCommands.getEvidence(ROOM, sensor(4).id()));
-        SensorFile file = FusionAnswer.sensorFile(reply).value().orElseThrow();
+        SensorFile file =
+                rig.client(STRANGER).evidence(ROOM, sensor(4).id()).join().orThrow();
         assertEquals(rig.record(4), file.record());
         assertEquals(rig.evidence(4), file.evidence());
         assertEquals(
                 List.of(AccusationKind.EQUIVOCATION, AccusationKind.BROKEN_CONTRACT),
                 file.evidence().stream().map(SensorEvidence::kind).toList());
-        assertTrue(rig.execute(OWNER, FusionCommands.getEvidence(ROOM, STRANGER.id()))
-                .is(FusionStatus.UNKNOWN_SENSOR));
-        assertTrue(rig.execute(
-                        STRANGER,
-                        FusionCommands.getEvidence("nowhere", sensor(1).id()))
+        assertTrue(rig.execute(OWNER, new GetEvidence(ROOM, STRANGER.id())).is(FusionStatus.UNKNOWN_SENSOR));
+        assertTrue(rig.execute(STRANGER, new GetEvidence("nowhere", sensor(1).id()))
                 .is(FusionStatus.UNKNOWN_CHANNEL));
-        ByteString shortKey = org.kingcobra.fusion.wire.FusionCommand.newBuilder()
-                .setGetEvidence(
-                        org.kingcobra.fusion.wire.GetEvidence.newBuilder().setChannel(ROOM))
-                .build()
-                .toByteString();
+        ByteString shortKey = new NamedRequest("fusion.GetEvidence", ByteString.fromHex("0a04726f6f6d120101")).encode();
         assertTrue(rig.execute(STRANGER, shortKey).is(HostStatus.MALFORMED_COMMAND));
     }
 }

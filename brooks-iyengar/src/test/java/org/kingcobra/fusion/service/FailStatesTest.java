@@ -3,6 +3,9 @@ package org.kingcobra.fusion.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
+import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
+import static org.kingcobra.fusion.service.FusionRig.assertClosed;
+import static org.kingcobra.fusion.service.FusionRig.configOf;
 import static org.kingcobra.fusion.service.FusionRig.interval;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
@@ -19,6 +22,9 @@ import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.SensorFault;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /** The fail states of FUSION 11.5 that {@link ChannelsTest} does not refuse at the door. */
@@ -80,7 +86,7 @@ class FailStatesTest {
             long end = Interval.LIMIT;
             rig.submitAll(0, interval(-end, end), interval(-end, end), interval(end, end), interval(-end, -end));
             rig.submitAll(1, interval(end, end), interval(end, end), interval(end, end), interval(-end, -end));
-            assertTrue(rig.close(0L, 1L).isDone());
+            assertClosed(rig.close(0L, 1L));
             assertEquals(new Interval(-end, end), rig.fused(0).bounds());
             assertEquals(new Interval(end, end), rig.fused(1).bounds());
         }
@@ -123,7 +129,7 @@ class FailStatesTest {
                 old.unit(), swapped, 0, old.limits(), old.estimator(), old.closeRule(), old.firstRound()));
         assertEquals(1, rig.record(3).counts().omitted());
         assertEquals(SensorRecord.NEW, rig.record(2));
-        rig.execute(sensor(3), FusionCommands.submit(rig.config(), List.of(new Reading(1, 5, 6))));
+        rig.execute(sensor(3), new SubmitReadings(rig.config(), List.of(new Reading(1, 5, 6))));
         rig.submit(1, 1, 5, 6);
         assertEquals(2, ((Fused) rig.closed(1)).present());
     }
@@ -134,7 +140,7 @@ class FailStatesTest {
         rig.submit(1, 0, 1, 2);
         rig.reconfigure(rules(1, 0).from(1_000_000));
         assertTrue(rig.submit(1, 999_999, 1, 2).is(FusionStatus.ROUND_CLOSED));
-        assertTrue(rig.submit(1, 1_000_000, 1, 2).isDone());
+        assertAccepted(rig.submit(1, 1_000_000, 1, 2));
         rig.reconfigure(rules(1, 0));
         assertTrue(rig.submit(1, 0, 1, 2).is(FusionStatus.ROUND_CLOSED));
         assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
@@ -165,14 +171,10 @@ class FailStatesTest {
     void twoChannelsDoNotMix() {
         FusionRig rig = FusionRig.of(1, 0);
         Digest before = rig.root();
-        FusionConfig other = FusionAnswer.config(
-                        rig.execute(FusionRig.OWNER, FusionCommands.create("attic", rules(1, 0))))
-                .value()
-                .orElseThrow();
+        FusionConfig other = configOf(rig.execute(FusionRig.OWNER, new CreateChannel("attic", rules(1, 0))));
         rig.submit(1, 0, 1, 2);
-        assertTrue(rig.execute(sensor(1), FusionCommands.submit(other, List.of(new Reading(0, 7, 8))))
-                .isDone());
-        rig.execute(FusionRig.OWNER, FusionCommands.close("attic", List.of(0L)));
+        assertAccepted(rig.execute(sensor(1), new SubmitReadings(other, List.of(new Reading(0, 7, 8)))));
+        rig.execute(FusionRig.OWNER, new CloseRounds("attic", List.of(0L)));
         assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
         assertEquals(new Interval(1, 2), ((Fused) rig.closed(0)).bounds());
         assertTrue(!before.equals(rig.root()));

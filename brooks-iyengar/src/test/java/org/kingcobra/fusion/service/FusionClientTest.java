@@ -10,27 +10,18 @@ import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Client.TopicEvent;
-import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
-import org.kingcobra.fusion.service.FusionAnswer.RoundAnswer;
+import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 
 class FusionClientTest {
     private final FusionRig rig = FusionRig.empty();
@@ -38,22 +29,21 @@ class FusionClientTest {
     private final FusionClient first = client(sensor(1));
 
     private FusionClient client(Identity who) {
-        return new FusionClient(new DirectClient(rig, who));
+        return rig.client(who);
     }
 
     @Test
     void aChannelIsCreatedFilledClosedAndReadWithoutTouchingTheWire() {
         FusionConfig config = owner.create(ROOM, rules(1, 0)).join().value().orElseThrow();
         assertEquals(Optional.of(config), first.config(ROOM).join().value());
-        FusionAnswer<List<FusionStatus>> submitted =
+        Answer<List<FusionStatus>> submitted =
                 first.submit(config, new Reading(0, 3, 9)).join();
         assertTrue(submitted.isDone());
         assertEquals(Optional.of(List.of(FusionStatus.ACCEPTED)), submitted.value());
         List<RoundAnswer> closed = owner.close(ROOM, List.of(0L)).join().value().orElseThrow();
         assertEquals(new Interval(3, 9), bounds(closed));
         assertEquals(closed, first.rounds(ROOM, List.of(0L)).join().value().orElseThrow());
-        List<RoundAnswer> full = first.round(ROOM, 0).join().value().orElseThrow();
-        assertEquals(rig.service().round(ROOM, 0), full.get(0).round());
+        assertEquals(rig.service().round(ROOM, 0), first.round(ROOM, 0).join().value());
         FusionConfig second =
                 owner.reconfigure(ROOM, rules(3, 1)).join().value().orElseThrow();
         assertEquals(2, second.epoch());
@@ -75,13 +65,13 @@ class FusionClientTest {
         return client(sensor(1));
     }
 
-    private static FusionAnswer<SignedReading> sign(
+    private static Answer<SignedReading> sign(
             FusionClient sensor, Identity receiver, FusionConfig config, Reading reading) {
         return sensor.sign(sensor(1), ServiceHarness.groupId(), receiver.id(), config, reading)
                 .join();
     }
 
-    private void assertAgrees(Identity receiver, Reading expected, FusionAnswer<SignedReading> told) {
+    private void assertAgrees(Identity receiver, Reading expected, Answer<SignedReading> told) {
         assertEquals(Optional.of(expected), told.value().map(SignedReading::reading));
         assertTrue(client(receiver).show(told.value().orElseThrow()).join().is(FusionStatus.READINGS_AGREE));
         assertEquals(List.of(), rig.accused);
@@ -90,7 +80,7 @@ class FusionClientTest {
     @Test
     void aSensorThatStartsAnewAndMeasuresAgainContradictsNoReceiver() {
         FusionConfig config = owner.create(ROOM, rules(1, 0)).join().value().orElseThrow();
-        FusionAnswer<SignedReading> early = sign(started(), OWNER, config, new Reading(0, 3, 9));
+        Answer<SignedReading> early = sign(started(), OWNER, config, new Reading(0, 3, 9));
         assertTrue(started().submit(config, new Reading(0, 4, 10)).join().is(FusionStatus.FIRST_READING_STANDS));
         assertAgrees(OWNER, new Reading(0, 3, 9), early);
         assertAgrees(OWNER, new Reading(0, 3, 9), sign(started(), OWNER, config, new Reading(0, 5, 11)));
@@ -103,8 +93,8 @@ class FusionClientTest {
         FusionConfig config = owner.create(ROOM, rules(1, 0)).join().value().orElseThrow();
         FusionClient one = started();
         FusionClient other = started();
-        FusionAnswer<SignedReading> first = sign(one, OWNER, config, new Reading(0, 3, 9));
-        FusionAnswer<SignedReading> second = sign(other, STRANGER, config, new Reading(0, 4, 10));
+        Answer<SignedReading> first = sign(one, OWNER, config, new Reading(0, 3, 9));
+        Answer<SignedReading> second = sign(other, STRANGER, config, new Reading(0, 4, 10));
         assertAgrees(OWNER, new Reading(0, 3, 9), first);
         assertAgrees(STRANGER, new Reading(0, 3, 9), second);
     }
@@ -121,7 +111,7 @@ class FusionClientTest {
     }
 
     private void assertSignsNothing(FusionStatus expected, FusionConfig config, Reading reading) {
-        FusionAnswer<SignedReading> answer = sign(started(), OWNER, config, reading);
+        Answer<SignedReading> answer = sign(started(), OWNER, config, reading);
         assertTrue(answer.is(expected), answer::toString);
         assertEquals(Optional.empty(), answer.value());
     }
@@ -173,96 +163,23 @@ class FusionClientTest {
 
     @Test
     void aRefusalIsAnAnswerAndNoException() {
-        FusionAnswer<FusionConfig> answer = owner.create(ROOM, rules(4, 2)).join();
+        Answer<FusionConfig> answer = owner.reconfigure(ROOM, rules(4, 1)).join();
         assertFalse(answer.isDone());
-        assertTrue(answer.is(FusionStatus.TAU_NOT_BELOW_HALF_OF_SENSORS));
-        assertEquals(Optional.of(FusionStatus.TAU_NOT_BELOW_HALF_OF_SENSORS), answer.status());
-        assertEquals(Optional.empty(), answer.value());
-        assertEquals(Optional.empty(), first.config(ROOM).join().value());
-    }
-
-    @Test
-    void whatTheHostRefusesHasNoFusionStatus() {
-        FusionAnswer<List<FusionStatus>> answer =
-                FusionAnswer.statuses(Reply.refused(HostStatus.EXPIRED, "words, no message"));
-        assertEquals(Optional.empty(), answer.status());
+        assertTrue(answer.is(FusionStatus.UNKNOWN_CHANNEL));
         assertEquals(Optional.empty(), answer.value());
     }
 
     @Test
-    void anAnswerOfALaterVersionHasNoValue() {
-        Reply unknown = Reply.done(org.kingcobra.fusion.wire.SubmitReply.newBuilder()
-                .addStatus(999)
-                .build()
-                .toByteString());
-        assertEquals(Optional.empty(), FusionAnswer.statuses(unknown).value());
-        assertEquals(
-                Optional.empty(),
-                FusionAnswer.config(Reply.done(ByteString.copyFromUtf8("\u0001garbage")))
-                        .value());
-    }
-
-    /** Executes at once in the rig; hears what is published while it asks. */
-    record DirectClient(FusionRig rig, Identity identity, List<Consumer<TopicEvent>> listeners) implements Client {
-        DirectClient(FusionRig rig, Identity identity) {
-            this(rig, identity, new ArrayList<>());
-        }
-
-        @Override
-        public ClientId id() {
-            return identity.id();
-        }
-
-        @Override
-        public Digest groupId() {
-            return ServiceHarness.groupId();
-        }
-
-        @Override
-        public CompletableFuture<Reply> submit(int service, ByteString payload) {
-            return CompletableFuture.completedFuture(execute(service, payload));
-        }
-
-        @Override
-        public Reply execute(int service, ByteString payload) {
-            assertEquals(FusionService.TAG, service);
-            int before = rig.harness.events().size();
-            Reply reply = rig.execute(identity, payload);
-            List<TopicEvent> events = rig.harness.events();
-            events.subList(before, events.size())
-                    .forEach(event -> listeners.forEach(listener -> listener.accept(event)));
-            return reply;
-        }
-
-        @Override
-        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-            return submit(HostCommands.TAG, HostCommands.read(service, query));
-        }
-
-        @Override
-        public CompletableFuture<Reply> retry(OperationId operation) {
-            throw new UnsupportedOperationException("nothing is lost here");
-        }
-
-        @Override
-        public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-            Consumer<TopicEvent> ofTheTopic = event -> {
-                if (event.topic().equals(topic)) {
-                    listener.accept(event);
-                }
-            };
-            listeners.add(ofTheTopic);
-            return () -> listeners.remove(ofTheTopic);
-        }
-
-        @Override
-        public List<ReplicaFault> faults() {
-            return List.of();
-        }
-
-        @Override
-        public void close() {
-            listeners.clear();
-        }
+    void questionsAreReadsAndAddNothingToTheOrder() {
+        owner.create(ROOM, rules(1, 0)).join().orThrow();
+        owner.close(ROOM, List.of(0L)).join().orThrow();
+        long sequence = rig.harness.sequence();
+        Stream.of(
+                        first.config(ROOM),
+                        first.round(ROOM, 0),
+                        first.rounds(ROOM, List.of(0L)),
+                        first.evidence(ROOM, sensor(1).id()))
+                .forEach(answer -> assertTrue(answer.join().isDone()));
+        assertEquals(sequence, rig.harness.sequence());
     }
 }

@@ -1,24 +1,35 @@
 package org.kingcobra.fusion.service;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionResult.Fused;
-import org.kingcobra.fusion.service.FusionAnswer.RoundAnswer;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /** One replica with the fusion service, a listener above it, an owner and sensors S1, S2, ... of the channel "room". */
 final class FusionRig {
@@ -64,7 +75,7 @@ final class FusionRig {
 
     static FusionRig of(ChannelRules rules) {
         FusionRig rig = empty();
-        Reply reply = rig.execute(OWNER, FusionCommands.create(ROOM, rules));
+        Reply reply = rig.execute(OWNER, new CreateChannel(ROOM, rules));
         assertTrue(reply.isDone(), () -> "creating the channel: " + reply);
         rig.config = FusionConfig.first(ROOM, OWNER.id(), rules);
         return rig;
@@ -88,18 +99,60 @@ final class FusionRig {
     }
 
     FusionConfig reconfigure(ChannelRules rules) {
-        Reply reply = execute(OWNER, FusionCommands.reconfigure(ROOM, rules));
+        Reply reply = execute(OWNER, new ReconfigureChannel(ROOM, rules));
         assertTrue(reply.isDone(), () -> "reconfiguring the channel: " + reply);
-        config = FusionAnswer.config(reply).value().orElseThrow();
+        config = configOf(reply);
         return config;
     }
 
     Reply execute(Identity who, ByteString payload) {
-        return harness.execute(who, FusionService.TAG, payload);
+        return harness.execute(who, NamedRequest.TAG, payload);
+    }
+
+    Reply execute(Identity who, Request<?> request) {
+        return execute(who, NamedRequest.payloadOf(request));
+    }
+
+    FusionClient client(Identity who) {
+        return new FusionClient(harness.client(who));
+    }
+
+    static FusionConfig configOf(Reply reply) {
+        return NamedRequest.answer(new GetChannel(ROOM), reply).orThrow();
+    }
+
+    static List<RoundAnswer> roundsOf(Reply reply) {
+        return NamedRequest.answer(new CloseRounds(ROOM, List.of(0L)), reply).orThrow();
+    }
+
+    static List<FusionStatus> statuses(Reply reply) {
+        return NamedRequest.answer(new SubmitReadings(ROOM, Digest.ZERO, List.of(new Reading(0, 0, 0))), reply)
+                .orThrow();
+    }
+
+    static void assertAccepted(Reply submitted) {
+        assertEquals(Set.of(FusionStatus.ACCEPTED), Set.copyOf(statuses(submitted)));
+    }
+
+    static void assertBeyondTheLimits(Reply submitted) {
+        assertEquals(List.of(FusionStatus.BEYOND_THE_LIMITS), statuses(submitted));
+    }
+
+    static void assertClosed(Reply closed) {
+        roundsOf(closed).forEach(round -> assertEquals(FusionStatus.ACCEPTED, round.status()));
+    }
+
+    /** The rounds that were published so far. */
+    List<ClosedRound> published() {
+        return harness.events().stream()
+                .map(event -> RecordCodec.of(ClosedRound.class)
+                        .tryDecode(event.payload())
+                        .orElseThrow())
+                .toList();
     }
 
     Reply submit(int sensor, Reading... readings) {
-        return execute(sensor(sensor), FusionCommands.submit(config, List.of(readings)));
+        return execute(sensor(sensor), new SubmitReadings(config, List.of(readings)));
     }
 
     Reply submit(int sensor, long round, long lo, long hi) {
@@ -109,8 +162,7 @@ final class FusionRig {
     /** One reading of each sensor from S1 on. */
     void submitAll(long round, long[]... intervals) {
         for (int i = 0; i < intervals.length; i++) {
-            Reply reply = submit(i + 1, round, intervals[i][0], intervals[i][1]);
-            assertTrue(reply.isDone(), () -> "submitting: " + reply);
+            assertAccepted(submit(i + 1, round, intervals[i][0], intervals[i][1]));
         }
     }
 
@@ -120,15 +172,15 @@ final class FusionRig {
     }
 
     Reply show(Identity who, SignedReading reading) {
-        return execute(who, FusionCommands.show(reading));
+        return execute(who, new ShowReading(reading));
     }
 
     Reply close(Long... rounds) {
-        return execute(OWNER, FusionCommands.close(ROOM, List.of(rounds)));
+        return execute(OWNER, new CloseRounds(ROOM, List.of(rounds)));
     }
 
     FusionResult closed(long round) {
-        List<RoundAnswer> answers = FusionAnswer.rounds(close(round)).value().orElseThrow();
+        List<RoundAnswer> answers = roundsOf(close(round));
         return answers.get(0).round().orElseThrow().result();
     }
 

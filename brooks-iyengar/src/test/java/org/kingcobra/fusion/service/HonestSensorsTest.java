@@ -3,6 +3,8 @@ package org.kingcobra.fusion.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
+import static org.kingcobra.fusion.service.FusionRig.assertClosed;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
@@ -98,12 +100,10 @@ class HonestSensorsTest {
                 measure(round, offset, chance, readings);
             }
             for (int sensor = 0; sensor < SENSORS; sensor++) {
-                assertTrue(rig.submit(sensor + 1, readings.get(sensor).toArray(Reading[]::new))
-                        .isDone());
+                assertAccepted(rig.submit(sensor + 1, readings.get(sensor).toArray(Reading[]::new)));
             }
-            assertTrue(
-                    rig.close(LongStream.range(first, first + together).boxed().toArray(Long[]::new))
-                            .isDone());
+            assertClosed(
+                    rig.close(LongStream.range(first, first + together).boxed().toArray(Long[]::new)));
         }
         for (int number = 1; number <= SENSORS - FAULTY; number++) {
             Counts counts = rig.record(number).counts();
@@ -150,7 +150,7 @@ class HonestSensorsTest {
                     Interval reading = Objects.requireNonNull(rounds.get(round).get(number));
                     readings.add(new Reading(round, reading.lo(), reading.hi()));
                 }
-                assertTrue(rig.submit(number, readings.toArray(Reading[]::new)).isDone());
+                assertAccepted(rig.submit(number, readings.toArray(Reading[]::new)));
             }
             for (long round = first; round < first + together; round++) {
                 rig.close(round);

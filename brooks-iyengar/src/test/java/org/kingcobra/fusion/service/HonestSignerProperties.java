@@ -16,7 +16,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.fusion.service.FusionClientTest.DirectClient;
 
 /** A sensor measures a round again after each restart, and gets something else each time. */
 class HonestSignerProperties {
@@ -48,13 +47,13 @@ class HonestSignerProperties {
     @Property(tries = 100)
     void noReceiverEverHoldsAProofAgainstAnHonestSensor(@ForAll("steps") List<Step> steps) {
         FusionRig rig = FusionRig.empty();
-        FusionClient owner = new FusionClient(new DirectClient(rig, OWNER));
-        FusionClient receiver = new FusionClient(new DirectClient(rig, STRANGER));
+        FusionClient owner = rig.client(OWNER);
+        FusionClient receiver = rig.client(STRANGER);
         FusionConfig config = owner.create(ROOM, rules(1, 0)).join().value().orElseThrow();
         FusionConfig before = config;
         List<SignedReading> told = new ArrayList<>();
         for (Step step : steps) {
-            FusionClient started = new FusionClient(new DirectClient(rig, sensor(1)));
+            FusionClient started = rig.client(sensor(1));
             FusionConfig known = step.isStale ? before : config;
             switch (step.act) {
                 case SIGN ->

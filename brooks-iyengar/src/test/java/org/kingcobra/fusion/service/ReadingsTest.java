@@ -2,12 +2,16 @@ package org.kingcobra.fusion.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.STRANGER;
+import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
+import static org.kingcobra.fusion.service.FusionRig.assertBeyondTheLimits;
 import static org.kingcobra.fusion.service.FusionRig.interval;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
+import static org.kingcobra.fusion.service.FusionRig.statuses;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,14 +19,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
-import org.kingcobra.fusion.wire.FusionCommand;
-import org.kingcobra.fusion.wire.SubmitReadings;
 
 class ReadingsTest {
     private final FusionRig rig = FusionRig.of(4, 1);
@@ -32,10 +34,6 @@ class ReadingsTest {
         assertFalse(reply.effective());
         assertEquals(before, rig.root());
         assertEquals(List.of(), rig.accused);
-    }
-
-    private List<FusionStatus> statuses(Reply reply) {
-        return FusionAnswer.statuses(reply).value().orElseThrow();
     }
 
     @Test
@@ -76,8 +74,7 @@ class ReadingsTest {
     @ParameterizedTest
     @CsvSource({"5,4", "-1001,0", "0,1001", "0,401", "9223372036854775807,-9223372036854775808"})
     void aReadingBeyondTheLimitsDoesNotCountAndAccusesNobody(long lo, long hi) {
-        Reply reply = rig.submit(2, 0, lo, hi);
-        assertTrue(reply.is(FusionStatus.BEYOND_THE_LIMITS));
+        assertBeyondTheLimits(rig.submit(2, 0, lo, hi));
         rig.submit(1, 0, 10, 20);
         rig.submit(3, 0, 12, 22);
         rig.submit(4, 0, 11, 21);
@@ -89,8 +86,8 @@ class ReadingsTest {
     @Test
     void aReadingNarrowerThanTheRulesAllowDoesNotCount() {
         FusionRig wide = FusionRig.of(rules(4, 1).with(new ReadingLimits(0, 100, 2, 10)));
-        assertTrue(wide.submit(1, 0, 5, 7).isDone());
-        assertTrue(wide.submit(2, 0, 5, 6).is(FusionStatus.BEYOND_THE_LIMITS));
+        assertAccepted(wide.submit(1, 0, 5, 7));
+        assertBeyondTheLimits(wide.submit(2, 0, 5, 6));
         assertTrue(wide.submit(2, 0, 5, 6).is(FusionStatus.DUPLICATE));
         assertTrue(wide.submit(2, 0, 5, 7).is(FusionStatus.FIRST_READING_STANDS));
     }
@@ -101,11 +98,11 @@ class ReadingsTest {
         assertRejectedWithoutTrace(
                 FusionStatus.UNKNOWN_SENSOR,
                 before,
-                rig.execute(STRANGER, FusionCommands.submit(rig.config(), List.of(new Reading(0, 1, 2)))));
+                rig.execute(STRANGER, new SubmitReadings(rig.config(), List.of(new Reading(0, 1, 2)))));
         assertRejectedWithoutTrace(
                 FusionStatus.UNKNOWN_SENSOR,
                 before,
-                rig.execute(OWNER, FusionCommands.submit(rig.config(), List.of(new Reading(0, 1, 2)))));
+                rig.execute(OWNER, new SubmitReadings(rig.config(), List.of(new Reading(0, 1, 2)))));
     }
 
     @Test
@@ -114,7 +111,7 @@ class ReadingsTest {
         assertRejectedWithoutTrace(
                 FusionStatus.UNKNOWN_CHANNEL,
                 rig.root(),
-                rig.execute(sensor(1), FusionCommands.submit(elsewhere, List.of(new Reading(0, 1, 2)))));
+                rig.execute(sensor(1), new SubmitReadings(elsewhere, List.of(new Reading(0, 1, 2)))));
     }
 
     @Test
@@ -124,7 +121,7 @@ class ReadingsTest {
         assertRejectedWithoutTrace(
                 FusionStatus.SIGNED_UNDER_OTHER_RULES,
                 rig.root(),
-                rig.execute(sensor(1), FusionCommands.submit(old, List.of(new Reading(0, 5, 4)))));
+                rig.execute(sensor(1), new SubmitReadings(old, List.of(new Reading(0, 5, 4)))));
     }
 
     @Test
@@ -142,11 +139,11 @@ class ReadingsTest {
     @Test
     void openRoundsAreBounded() {
         int open = FusionLimits.openRoundsMax(4);
-        assertTrue(rig.submit(1, open - 1, 1, 2).isDone());
+        assertAccepted(rig.submit(1, open - 1, 1, 2));
         assertRejectedWithoutTrace(FusionStatus.ROUND_TOO_FAR_AHEAD, rig.root(), rig.submit(1, open, 1, 2));
         assertRejectedWithoutTrace(FusionStatus.ROUND_TOO_FAR_AHEAD, rig.root(), rig.submit(1, Long.MAX_VALUE, 1, 2));
         rig.close(0L);
-        assertTrue(rig.submit(1, open, 1, 2).isDone());
+        assertAccepted(rig.submit(1, open, 1, 2));
     }
 
     @Test
@@ -177,49 +174,28 @@ class ReadingsTest {
                         FusionStatus.FIRST_READING_STANDS,
                         FusionStatus.ROUND_TOO_FAR_AHEAD),
                 statuses(reply));
-        assertTrue(reply.is(FusionStatus.FIRST_READING_STANDS)); // the gravest
         assertTrue(reply.effective());
     }
 
     @Test
     void aCommandWhoseReadingsAreAllRejectedHasNoEffect() {
         rig.close(0L, 1L);
-        Reply reply = rig.submit(1, new Reading(0, 1, 2), new Reading(1, 1, 2));
+        Reply reply = rig.submit(1, new Reading(0, 1, 2), new Reading(9_999, 1, 2), new Reading(1, 1, 2));
         assertFalse(reply.effective());
-        assertEquals(List.of(FusionStatus.ROUND_CLOSED, FusionStatus.ROUND_CLOSED), statuses(reply));
-    }
-
-    @Test
-    void columnsOfUnequalLengthAreMalformed() {
-        SubmitReadings.Builder submission = SubmitReadings.newBuilder()
-                .setChannel(FusionRig.ROOM)
-                .setRules(rig.config().digest().bytes())
-                .addRound(0)
-                .addLo(1);
-        assertMalformed(submission);
-        assertMalformed(submission.addHi(2).addHi(3));
-        assertMalformed(SubmitReadings.newBuilder().setChannel(FusionRig.ROOM));
+        assertTrue(reply.is(FusionStatus.ROUND_TOO_FAR_AHEAD)); // the gravest
     }
 
     @Test
     void readingsInOneCommandAreBounded() {
         List<Reading> many =
-                new ArrayList<>(Collections.nCopies(FusionLimits.ROUNDS_PER_COMMAND_MAX, new Reading(0, 1, 2)));
+                new ArrayList<>(Collections.nCopies(FusionRequests.ROUNDS_PER_COMMAND_MAX, new Reading(0, 1, 2)));
         assertEquals(
-                FusionLimits.ROUNDS_PER_COMMAND_MAX,
-                statuses(rig.execute(sensor(1), FusionCommands.submit(rig.config(), many)))
+                FusionRequests.ROUNDS_PER_COMMAND_MAX,
+                statuses(rig.execute(sensor(1), new SubmitReadings(rig.config(), many)))
                         .size());
         many.add(new Reading(0, 1, 2));
-        assertTrue(rig.execute(sensor(1), FusionCommands.submit(rig.config(), many))
-                .is(HostStatus.MALFORMED_COMMAND));
-    }
-
-    private void assertMalformed(SubmitReadings.Builder submission) {
-        Reply reply = rig.execute(
-                sensor(1),
-                FusionCommand.newBuilder().setSubmitReadings(submission).build().toByteString());
-        assertTrue(reply.is(HostStatus.MALFORMED_COMMAND), reply::text);
-        assertTrue(reply.text().startsWith("1 to 256 readings"), reply::text);
+        assertThrows(IllegalArgumentException.class, () -> new SubmitReadings(rig.config(), many));
+        assertThrows(IllegalArgumentException.class, () -> new SubmitReadings(rig.config(), List.of()));
     }
 
     @Test
@@ -228,11 +204,10 @@ class ReadingsTest {
         FusionConfig nowhere = FusionConfig.first("nowhere", OWNER.id(), rules(3, 1));
         FusionConfig otherRules = FusionConfig.first(FusionRig.ROOM, OWNER.id(), rules(3, 1));
         List<Reading> bad = List.of(new Reading(-1, 2, 1));
-        assertTrue(rig.execute(STRANGER, FusionCommands.submit(nowhere, bad)).is(FusionStatus.UNKNOWN_CHANNEL));
-        assertTrue(rig.execute(STRANGER, FusionCommands.submit(otherRules, bad)).is(FusionStatus.UNKNOWN_SENSOR));
-        assertTrue(rig.execute(sensor(1), FusionCommands.submit(otherRules, bad))
-                .is(FusionStatus.SIGNED_UNDER_OTHER_RULES));
+        assertTrue(rig.execute(STRANGER, new SubmitReadings(nowhere, bad)).is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(rig.execute(STRANGER, new SubmitReadings(otherRules, bad)).is(FusionStatus.UNKNOWN_SENSOR));
         assertTrue(
-                rig.execute(sensor(1), FusionCommands.submit(rig.config(), bad)).is(FusionStatus.ROUND_CLOSED));
+                rig.execute(sensor(1), new SubmitReadings(otherRules, bad)).is(FusionStatus.SIGNED_UNDER_OTHER_RULES));
+        assertTrue(rig.execute(sensor(1), new SubmitReadings(rig.config(), bad)).is(FusionStatus.ROUND_CLOSED));
     }
 }

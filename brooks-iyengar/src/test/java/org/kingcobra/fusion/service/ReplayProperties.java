@@ -12,13 +12,17 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.SortedMap;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /** P23: replay, snapshot and permutation of the submissions within a round give the same state, byte for byte. */
 class ReplayProperties {
@@ -56,12 +60,12 @@ class ReplayProperties {
 
     private static void send(FusionRig rig, List<Sending> sendings) {
         for (Sending sending : sendings) {
-            rig.execute(sensor(sending.sensor), FusionCommands.submit(rig.config(), sending.readings));
+            rig.execute(sensor(sending.sensor), new SubmitReadings(rig.config(), sending.readings));
         }
     }
 
     private static void close(FusionRig rig, long round) {
-        rig.execute(OWNER, FusionCommands.close(ROOM, List.of(round)));
+        rig.execute(OWNER, new CloseRounds(ROOM, List.of(round)));
     }
 
     private static void run(FusionRig rig, List<List<Sending>> phases, int from) {
@@ -93,9 +97,20 @@ class ReplayProperties {
             send(other, interleavedOtherwise(scenario.phases.get(phase), random));
             close(one, phase);
             close(other, phase);
-            assertEquals(one.root(), other.root());
+            assertEquals(withoutCharges(one), withoutCharges(other));
         }
+        assertEquals(one.root(), other.root());
         assertEquals(sorted(one.accused), sorted(other.accused));
+    }
+
+    /** The entry of a later round that is still open is charged to the sensor that came first. */
+    private static SortedMap<String, List<Page>> withoutCharges(FusionRig rig) {
+        var contents = rig.harness.snapshot().byCollection();
+        contents.keySet()
+                .removeIf(name -> !name.startsWith(FusionService.NAME + "/")
+                        || name.endsWith("/open-rounds")
+                        || name.endsWith("/$accounts"));
+        return contents;
     }
 
     private static List<SensorAccused> sorted(List<SensorAccused> accused) {
@@ -136,7 +151,7 @@ class ReplayProperties {
         FusionRig rig = rig(scenario);
         run(rig, scenario.phases, 0);
         var state = rig.harness.snapshot().byCollection();
-        for (String collection : List.of("open-rounds", "open-readings", "deadlines")) {
+        for (String collection : List.of("open-rounds", "open-readings", "$timers")) {
             assertEquals(List.of(), state.get(FusionService.NAME + "/" + collection), collection);
         }
     }

@@ -2,21 +2,32 @@ package org.kingcobra.fusion.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
 import static org.kingcobra.fusion.service.FusionRig.STRANGER;
+import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
+import static org.kingcobra.fusion.service.FusionRig.assertClosed;
 import static org.kingcobra.fusion.service.FusionRig.interval;
+import static org.kingcobra.fusion.service.FusionRig.roundsOf;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Fused;
@@ -24,7 +35,10 @@ import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
-import org.kingcobra.fusion.service.FusionAnswer.RoundAnswer;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 class RoundsTest {
     private static final long SECOND_MICROS = 1_000_000;
@@ -83,18 +97,15 @@ class RoundsTest {
     @Test
     void onlyTheOwnerCloses() {
         FusionRig rig = FusionRig.of(5, 1);
-        assertTrue(
-                rig.execute(STRANGER, FusionCommands.close(ROOM, List.of(0L))).is(FusionStatus.NOT_THE_OWNER));
-        assertTrue(
-                rig.execute(sensor(1), FusionCommands.close(ROOM, List.of(0L))).is(FusionStatus.NOT_THE_OWNER));
-        assertTrue(
-                rig.execute(OWNER, FusionCommands.close("nowhere", List.of(0L))).is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(rig.execute(STRANGER, new CloseRounds(ROOM, List.of(0L))).is(FusionStatus.NOT_THE_OWNER));
+        assertTrue(rig.execute(sensor(1), new CloseRounds(ROOM, List.of(0L))).is(FusionStatus.NOT_THE_OWNER));
+        assertTrue(rig.execute(OWNER, new CloseRounds("nowhere", List.of(0L))).is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test
     void aRoundClosesOnceAndOnlyWithinTheWindow() {
         FusionRig rig = FusionRig.of(5, 1);
-        assertTrue(rig.close(0L).isDone());
+        assertClosed(rig.close(0L));
         Reply again = rig.close(0L);
         assertTrue(again.is(FusionStatus.ROUND_CLOSED));
         assertFalse(again.effective());
@@ -106,7 +117,7 @@ class RoundsTest {
         FusionRig rig = FusionRig.of(1, 0);
         rig.submit(1, new Reading(0, 0, 2), new Reading(1, 2, 4), new Reading(2, 4, 6));
         Reply reply = rig.close(2L, 0L, 2L);
-        List<RoundAnswer> answers = FusionAnswer.rounds(reply).value().orElseThrow();
+        List<RoundAnswer> answers = roundsOf(reply);
         assertEquals(
                 List.of(FusionStatus.ACCEPTED, FusionStatus.ACCEPTED, FusionStatus.ROUND_CLOSED),
                 answers.stream().map(RoundAnswer::status).toList());
@@ -114,18 +125,22 @@ class RoundsTest {
         assertEquals(0L, answers.get(1).round().orElseThrow().round());
         assertTrue(rig.submit(1, 1, 2, 4).is(FusionStatus.DUPLICATE));
         assertTrue(rig.submit(1, 2, 2, 4).is(FusionStatus.ROUND_CLOSED));
-        assertTrue(rig.close(1L).isDone());
+        assertClosed(rig.close(1L));
     }
 
     @Test
     void anEmptyOrEndlessListOfRoundsIsMalformed() {
-        FusionRig rig = FusionRig.of(1, 0);
-        List<Long> endless = LongStream.rangeClosed(0, FusionLimits.ROUNDS_PER_COMMAND_MAX)
+        List<Long> endless = LongStream.rangeClosed(0, FusionRequests.ROUNDS_PER_COMMAND_MAX)
                 .boxed()
                 .toList();
-        assertTrue(rig.close().is(HostStatus.MALFORMED_COMMAND));
-        assertTrue(rig.execute(OWNER, FusionCommands.close(ROOM, endless)).is(HostStatus.MALFORMED_COMMAND));
-        assertTrue(rig.execute(OWNER, FusionCommands.getRounds(ROOM, endless, false))
+        assertThrows(IllegalArgumentException.class, () -> new CloseRounds(ROOM, List.of()));
+        assertThrows(IllegalArgumentException.class, () -> new CloseRounds(ROOM, endless));
+        assertThrows(IllegalArgumentException.class, () -> new GetRounds(ROOM, endless));
+        assertThrows(IllegalArgumentException.class, () -> new GetRounds(ROOM, List.of(0L, 0L)));
+        record Unchecked(String channel, List<Long> rounds) {}
+        ByteString body = RecordCodec.of(Unchecked.class).encode(new Unchecked(ROOM, endless));
+        assertTrue(FusionRig.of(1, 0)
+                .execute(OWNER, new NamedRequest("fusion.CloseRounds", body).encode())
                 .is(HostStatus.MALFORMED_COMMAND));
     }
 
@@ -181,22 +196,17 @@ class RoundsTest {
     }
 
     @Test
-    void whatOneAdvanceOfTimeCannotCloseWaitsForTheNext() {
+    void roundsBeyondTheLimitOfOneDeadlineWaitForTheNextAdvance() {
         int sensors = FusionLimits.SENSORS_PER_CHANNEL_MAX;
         long last = FusionLimits.openRoundsMax(sensors) - 1L;
-        ChannelRules rules = rules(sensors, 0).with(new CloseRule(false, SECOND_MICROS));
-        FusionRig rig = FusionRig.of(rules);
-        FusionConfig attic = FusionAnswer.config(rig.execute(OWNER, FusionCommands.create("attic", rules)))
-                .value()
-                .orElseThrow();
+        FusionRig rig = FusionRig.of(rules(sensors, 0).with(new CloseRule(false, SECOND_MICROS)));
         rig.harness.advanceTo(SECOND_MICROS);
         rig.submit(1, last, 1, 5);
-        rig.execute(sensor(1), FusionCommands.submit(attic, List.of(new Reading(last, 1, 5))));
-        rig.harness.advanceTo(3 * SECOND_MICROS);
-        assertTrue(rig.service().round("attic", last).isPresent());
-        assertEquals(Optional.empty(), rig.service().round(ROOM, last));
-        rig.harness.advanceTo(3 * SECOND_MICROS + 1);
-        assertTrue(rig.service().round(ROOM, last).isPresent());
+        for (long round = 0; round <= last; round++) {
+            assertEquals(Optional.empty(), rig.service().round(ROOM, round));
+            rig.harness.advanceTo(3 * SECOND_MICROS + round);
+            assertTrue(rig.service().round(ROOM, round).isPresent());
+        }
     }
 
     @Test
@@ -216,9 +226,8 @@ class RoundsTest {
         rig.close(0L);
         List<TopicEvent> events = rig.harness.events();
         assertEquals(1, events.size());
-        assertEquals("fusion/room", events.get(0).topic());
-        assertEquals(
-                rig.service().round(ROOM, 0), ClosedRound.decode(events.get(0).payload()));
+        assertEquals("fusion.ClosedRound/room", events.get(0).topic());
+        assertEquals(rig.service().round(ROOM, 0), Optional.of(rig.published().get(0)));
     }
 
     @Test
@@ -226,22 +235,19 @@ class RoundsTest {
         FusionRig rig = FusionRig.of(1, 0);
         rig.submit(1, 0, 1, 5);
         rig.close(0L);
-        Reply full = rig.execute(STRANGER, FusionCommands.getRounds(ROOM, List.of(0L, 1L), true));
-        List<RoundAnswer> answers = FusionAnswer.rounds(full).value().orElseThrow();
-        assertEquals(rig.service().round(ROOM, 0), answers.get(0).round());
-        assertEquals(new RoundAnswer(FusionStatus.ROUND_STILL_OPEN, Optional.empty()), answers.get(1));
-        Reply brief = rig.execute(STRANGER, FusionCommands.getRounds(ROOM, List.of(0L), false));
-        Fused summary = (Fused) FusionAnswer.rounds(brief)
-                .value()
-                .orElseThrow()
-                .get(0)
-                .round()
-                .orElseThrow()
-                .result();
+        FusionClient stranger = rig.client(STRANGER);
+        assertEquals(
+                rig.service().round(ROOM, 0), stranger.round(ROOM, 0).join().value());
+        assertTrue(stranger.round(ROOM, 1).join().is(FusionStatus.ROUND_STILL_OPEN));
+
+        Reply brief = rig.execute(STRANGER, new GetRounds(ROOM, List.of(0L, 1L)));
+        assertEquals(
+                new RoundAnswer(FusionStatus.ROUND_STILL_OPEN, Optional.empty()),
+                roundsOf(brief).get(1));
+        Fused summary = (Fused) roundsOf(brief).get(0).round().orElseThrow().result();
         assertEquals(List.of(), summary.regions());
         assertEquals(rig.fused(0).bounds(), summary.bounds());
-        assertTrue(rig.execute(STRANGER, FusionCommands.getRounds("nowhere", List.of(0L), false))
-                .is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(rig.execute(STRANGER, new GetRounds("nowhere", List.of(0L))).is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test
@@ -251,7 +257,7 @@ class RoundsTest {
         for (long first = 0; first < rounds; first += 200) {
             rig.execute(
                     OWNER,
-                    FusionCommands.close(
+                    new CloseRounds(
                             ROOM,
                             LongStream.range(first, Math.min(first + 200, rounds))
                                     .boxed()
@@ -261,10 +267,8 @@ class RoundsTest {
         assertTrue(rig.service().round(ROOM, 1).isPresent());
         assertTrue(rig.service().round(ROOM, rounds - 1).isPresent());
         assertTrue(rig.submit(1, 0, 1, 2).is(FusionStatus.ROUND_CLOSED));
-        Reply asked = rig.execute(STRANGER, FusionCommands.getRounds(ROOM, List.of(0L), false));
-        assertEquals(
-                FusionStatus.ROUND_FORGOTTEN,
-                FusionAnswer.rounds(asked).value().orElseThrow().get(0).status());
+        Reply asked = rig.execute(STRANGER, new GetRounds(ROOM, List.of(0L)));
+        assertEquals(FusionStatus.ROUND_FORGOTTEN, roundsOf(asked).get(0).status());
     }
 
     @Test
@@ -275,12 +279,40 @@ class RoundsTest {
         List<Reading> readings =
                 window.stream().map(round -> new Reading(round, 200, 220)).toList();
         for (int number = 1; number <= 50; number++) {
-            rig.execute(sensor(number), FusionCommands.submit(rig.config(), readings));
+            rig.execute(sensor(number), new SubmitReadings(rig.config(), readings));
         }
-        Reply reply = rig.execute(OWNER, FusionCommands.close(ROOM, window));
-        assertTrue(reply.isDone());
-        assertEquals(
-                window.size(), FusionAnswer.rounds(reply).value().orElseThrow().size());
+        Reply reply = rig.execute(OWNER, new CloseRounds(ROOM, window));
+        assertClosed(reply);
+        assertEquals(window.size(), roundsOf(reply).size());
         assertEquals(50, rig.fused(0).present());
+    }
+
+    /** The dearest shapes of a window: most rounds, and most sensors. Every reading differs, and some sensors are off. */
+    @ParameterizedTest
+    @ValueSource(ints = {16, FusionLimits.SENSORS_PER_CHANNEL_MAX})
+    @Tag("full")
+    void aFullWindowClosesAndAFullChannelIsDeletedWithinAClientsShareOfWork(int sensors) {
+        int tau = (sensors - 1) / 2;
+        FusionRig rig = FusionRig.of(rules(sensors, tau));
+        int window = FusionLimits.openRoundsMax(sensors);
+        int windows = sensors == 16 ? 4 : 2;
+        for (int turn = 0; turn < windows; turn++) {
+            Long[] rounds = LongStream.range((long) turn * window, (turn + 1L) * window)
+                    .boxed()
+                    .toArray(Long[]::new);
+            for (int number = 1; number <= sensors; number++) {
+                long lo = (number <= tau ? -900L : 0L) + number % 200;
+                assertAccepted(rig.submit(
+                        number,
+                        Stream.of(rounds)
+                                .map(round -> new Reading(round, lo, lo + 400))
+                                .toArray(Reading[]::new)));
+            }
+            if (turn < windows - 1) {
+                assertClosed(rig.close(rounds));
+            }
+        }
+        assertEquals(tau * (windows - 1), rig.accused.size());
+        assertTrue(rig.client(OWNER).delete(ROOM).join().isDone());
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.STRANGER;
+import static org.kingcobra.fusion.service.FusionRig.assertBeyondTheLimits;
 import static org.kingcobra.fusion.service.FusionRig.interval;
 
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ class TwoFacedSensorTest {
         assertTrue(rig.submit(1, 0, 28, 68).is(FusionStatus.FIRST_READING_STANDS));
         assertTrue(rig.show(STRANGER, told).is(FusionStatus.READINGS_AGREE));
         SignedReading ofLimits = rig.told(2, STRANGER, new Reading(0, 1, 2));
-        assertTrue(rig.submit(2, 0, 1, 2_000).is(FusionStatus.BEYOND_THE_LIMITS));
+        assertBeyondTheLimits(rig.submit(2, 0, 1, 2_000));
         assertTrue(rig.show(STRANGER, ofLimits).is(FusionStatus.NOTHING_TO_COMPARE));
         assertEquals(List.of(), rig.accused);
     }

@@ -10,12 +10,25 @@ import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetReading;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /**
  * What each command is on the wire. A difference breaks every signed envelope and every proof that anybody has kept: change
@@ -25,19 +38,31 @@ class WireFormatTest {
     private static Map<String, ByteString> commands() {
         FusionConfig config = FusionConfig.first(ROOM, OWNER.id(), FusionRig.rules(3, 1));
         Map<String, ByteString> commands = new LinkedHashMap<>();
-        commands.put("create", FusionCommands.create(ROOM, config.rules()));
+        commands.put("create", NamedRequest.payloadOf(new CreateChannel(ROOM, config.rules())));
         commands.put(
-                "reconfigure", FusionCommands.reconfigure(ROOM, config.rules().from(7)));
+                "reconfigure",
+                NamedRequest.payloadOf(
+                        new ReconfigureChannel(ROOM, config.rules().from(7))));
         commands.put(
-                "submit", FusionCommands.submit(config, List.of(new Reading(0, -27, 67), new Reading(300, 0, 32))));
-        commands.put("close", FusionCommands.close(ROOM, List.of(0L, 300L)));
-        commands.put("get-channel", FusionCommands.getChannel(ROOM));
-        commands.put("get-rounds", FusionCommands.getRounds(ROOM, List.of(0L, 300L), true));
-        commands.put("get-evidence", FusionCommands.getEvidence(ROOM, sensor(1).id()));
-        commands.put("delete", FusionCommands.delete(ROOM));
+                "submit",
+                NamedRequest.payloadOf(
+                        new SubmitReadings(config, List.of(new Reading(0, -27, 67), new Reading(300, 0, 32)))));
+        commands.put("close", NamedRequest.payloadOf(new CloseRounds(ROOM, List.of(0L, 300L))));
+        commands.put("get-channel", NamedRequest.payloadOf(new GetChannel(ROOM)));
+        commands.put("get-rounds", NamedRequest.payloadOf(new GetRounds(ROOM, List.of(0L, 300L))));
+        commands.put("get-round", NamedRequest.payloadOf(new GetRound(ROOM, 300)));
+        commands.put(
+                "get-reading",
+                NamedRequest.payloadOf(
+                        new GetReading(ROOM, config.digest(), sensor(1).id(), 300)));
+        commands.put(
+                "get-evidence",
+                NamedRequest.payloadOf(new GetEvidence(ROOM, sensor(1).id())));
+        commands.put("delete", NamedRequest.payloadOf(new DeleteChannel(ROOM)));
         SignedReading told =
                 SignedReading.of(sensor(1), ServiceHarness.groupId(), OWNER.id(), config, new Reading(300, -27, 67));
-        commands.put("show", FusionCommands.show(told));
+        commands.put("show", NamedRequest.payloadOf(new ShowReading(told)));
+        commands.put("proof", new EquivocationProof(told, 0, 32).encode());
         commands.put("rules-digest", config.digest().bytes());
         return commands;
     }
@@ -57,13 +82,12 @@ class WireFormatTest {
     }
 
     @Test
-    void statusesKeepTheirCodes() {
-        StringBuilder codes = new StringBuilder();
-        for (FusionStatus status : FusionStatus.values()) {
-            codes.append(status.code()).append(' ');
-        }
+    void statusesKeepTheirNamesAndPositions() {
         assertEquals(
-                "0 200 201 202 203 204 210 211 212 213 214 215 216 217 220 221 230 231 232 233 234 240 241 242 250 251 252 253 ",
-                codes.toString());
+                "[ACCEPTED, UNKNOWN_CHANNEL, CHANNEL_EXISTS, NOT_THE_OWNER, TOO_MANY_CHANNELS, NO_PLACE_FOR_A_CHANNEL, "
+                        + "UNKNOWN_SENSOR, SIGNED_UNDER_OTHER_RULES, ROUND_CLOSED, ROUND_TOO_FAR_AHEAD, DUPLICATE, "
+                        + "BEYOND_THE_LIMITS, FIRST_READING_STANDS, ROUND_STILL_OPEN, ROUND_FORGOTTEN, "
+                        + "SIGNED_TO_SOMEBODY_ELSE, NOTHING_TO_COMPARE, READINGS_AGREE, SIGNATURE_DOES_NOT_VERIFY]",
+                Arrays.toString(FusionStatus.values()));
     }
 }

@@ -1,0 +1,97 @@
+package org.kingcobra.fusion.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The commands, queries and answers of {@link FusionService}. {@link FusionClient} sends and explains them. A constructor
+ * throws an {@link IllegalArgumentException} for an argument beyond its limit.
+ */
+public final class FusionRequests {
+    /** The most readings of one submission, and rounds of one request. */
+    public static final int ROUNDS_PER_COMMAND_MAX = FusionLimits.OPEN_ROUNDS_MAX;
+
+    private FusionRequests() {}
+
+    public record CreateChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {
+        public CreateChannel {
+            LegalNames.check(channel);
+        }
+    }
+
+    public record ReconfigureChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {}
+
+    public record DeleteChannel(String channel) implements Command<Done> {}
+
+    /**
+     * The answer has one status for each reading.
+     *
+     * @param rules the {@link FusionConfig#digest()} under which the sensor has measured
+     */
+    public record SubmitReadings(String channel, Digest rules, List<Reading> readings)
+            implements Command<List<FusionStatus>> {
+        public SubmitReadings {
+            checkCount(readings, "readings");
+        }
+
+        public SubmitReadings(FusionConfig config, List<Reading> readings) {
+            this(config.channel(), config.digest(), readings);
+        }
+    }
+
+    public record ShowReading(SignedReading told) implements Command<Done> {}
+
+    public record CloseRounds(String channel, List<Long> rounds) implements Command<List<RoundAnswer>> {
+        public CloseRounds {
+            checkCount(rounds, "rounds");
+        }
+    }
+
+    public record GetChannel(String channel) implements Query<FusionConfig> {}
+
+    /** Reads one result with its regions. */
+    public record GetRound(String channel, long round) implements Query<ClosedRound> {}
+
+    /** Reads results without their regions. Each round is named once, so the kept results bound the answer. */
+    public record GetRounds(String channel, List<Long> rounds) implements Query<List<RoundAnswer>> {
+        public GetRounds {
+            checkCount(rounds, "rounds");
+            checkArgument(rounds.stream().distinct().count() == rounds.size(), "expected each round once");
+        }
+    }
+
+    /** Reads the reading of a sensor that counts in a round, under the rules with this digest. That answer never changes. */
+    public record GetReading(String channel, Digest rules, ClientId sensor, long round) implements Query<Reading> {}
+
+    public record GetEvidence(String channel, ClientId sensor) implements Query<SensorFile> {}
+
+    /** One round of a request. The result is present if the status is {@link FusionStatus#ACCEPTED}. */
+    public record RoundAnswer(FusionStatus status, Optional<ClosedRound> round) {}
+
+    /** The record of a sensor, and the newest evidence against it, proofs first. */
+    public record SensorFile(SensorRecord record, List<SensorEvidence> evidence) {}
+
+    /** A channel has lapsed or was displaced. The event's subject is the owner's key in hexadecimal. */
+    public record ChannelRemoved(String channel) {
+        static String subject(ClientId owner) {
+            return HexFormat.of().formatHex(owner.key().toByteArray());
+        }
+    }
+
+    private static void checkCount(List<?> list, String elements) {
+        checkArgument(
+                !list.isEmpty() && list.size() <= ROUNDS_PER_COMMAND_MAX,
+                "expected 1 to %s %s, got %s",
+                ROUNDS_PER_COMMAND_MAX,
+                elements,
+                list.size());
+    }
+}
