@@ -29,6 +29,7 @@ import java.util.zip.CRC32C;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
@@ -91,7 +92,7 @@ public enum FuzzTarget {
     REPLY,
     EVIDENCE,
     CONFIGURATIONS,
-    /** One byte selects a service, and the rest is its command and its query. */
+    /** One byte selects a service, or with 255 the typed ones, and the rest is its command and its query. */
     COMMAND,
     /** What holders of coins and sensors exchange outside the group. */
     DOCUMENT,
@@ -183,7 +184,7 @@ public enum FuzzTarget {
                                 .newest()
                                 .number()
                         > 0;
-            case COMMAND -> command(selector(bytes) % 10, rest(bytes));
+            case COMMAND -> command(selector(bytes) == 0xFF ? NamedRequest.TAG : selector(bytes) % 10, rest(bytes));
             case LINK -> link(selector(bytes) % 3, rest(bytes));
             case DOCUMENT -> document(bytes);
             case TEXT -> text(bytes);
