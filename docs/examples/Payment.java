@@ -11,10 +11,10 @@ public class Payment {
         try (ReplicaGroup group = Replicas.embedded(4, ledger)) {
             new MacClient(group.client(mint)).mint(1, 10, alice.id()).join().orThrow(); // ten coins of 1
             MacClient wallet = new MacClient(group.client(alice));
-            MacCoin coin = wallet.coins().join().get(0);
+            MacCoin coin = wallet.coins().join().orThrow().get(0);
             System.out.println(coin.move(bob.id()).join().statuses()); // prints: [DONE]
-            System.out.println(wallet.balance(alice.id()).join()); // prints: 9
-            System.out.println(wallet.balance(bob.id()).join()); // prints: 1
+            System.out.println(wallet.balance(alice.id()).join().orThrow()); // prints: 9
+            System.out.println(wallet.balance(bob.id()).join().orThrow()); // prints: 1
         }
     }
 }

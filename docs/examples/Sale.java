@@ -16,21 +16,21 @@ public class Sale {
 
             // Alice proposes. Between processes, send encode() and read it with JointTransaction.decode.
             MacClient buyer = new MacClient(group.client(alice));
-            MacCoin hundred = buyer.coins().join().get(0);
+            MacCoin hundred = buyer.coins().join().orThrow().get(0);
             MacTransaction buying = buyer.transaction().pay(hundred, bob.id()).expect(tea).expect(20);
             JointTransaction order = buying.propose("order 17", deadline);
 
             // Bob adds his part. sign throws unless the terms give him what he expects.
             MacClient seller = new MacClient(group.client(bob));
-            MacCoin twenty = seller.coins().join().get(0);
+            MacCoin twenty = seller.coins().join().orThrow().get(0);
             MacTransaction selling = seller.transaction().issue(tea, alice.id()).pay(twenty, alice.id()).expect(100);
             JointTransaction offer = selling.sign(order.and(selling.propose("invoice 4", deadline)), bob);
 
             // Alice signs and commits. Bob asks the ledger, not her.
             buyer.commit(buying.sign(offer, alice)).join().orThrow();
-            System.out.println(seller.outcome(offer).join()); // prints: COMMITTED
-            System.out.println(buyer.balance(alice.id()).join()); // prints: 20
-            System.out.println(buyer.receipts().join().get(0).goods().commodity()); // prints: tea
+            System.out.println(seller.outcome(offer).join().orThrow()); // prints: COMMITTED
+            System.out.println(buyer.balance(alice.id()).join().orThrow()); // prints: 20
+            System.out.println(buyer.receipts().join().orThrow().get(0).goods().commodity()); // prints: tea
         }
     }
 }

@@ -25,7 +25,7 @@ import org.kingcobra.fusion.service.ReadingLimits;
 import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
@@ -62,7 +62,7 @@ final class CloudBench {
                 ArbiterService.mount(rules, ServiceHarness.genesis()));
         wire = new InThreadClient.Wire(harness);
         harness.advanceTo(START);
-        harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(1, 20, BELLA.id()));
+        harness.execute(MINT, new Mint(1, 20, BELLA.id()));
         IntStream.range(0, 4)
                 .mapToObj(number -> ServiceHarness.identity("arbiter " + number))
                 .forEach(this::enrol);

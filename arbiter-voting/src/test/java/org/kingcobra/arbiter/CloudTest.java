@@ -39,12 +39,14 @@ import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.PaymentSlip;
+import org.kingcobra.mac.Redeemed;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
@@ -85,7 +87,7 @@ class CloudTest {
         assertEquals(ServiceHarness.groupId(), GENESIS.groupId());
         harness.advanceTo(START);
         for (Identity holder : List.of(BELLA, SALLY, EVE)) {
-            done(harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(1, 20, holder.id())));
+            done(harness.execute(MINT, new Mint(1, 20, holder.id())));
         }
         IntStream.range(0, 4).forEach(number -> {
             Identity arbiter = ServiceHarness.identity("arbiter " + number);
@@ -102,8 +104,8 @@ class CloudTest {
 
     @Test
     void aDoubleSpenderIsConvictedInTheVeryCommandAndRefusedTheMarket() {
-        assertTrue(brings(BELLA, slip(EVE, 41, BELLA)).isDone());
-        assertFalse(brings(SALLY, slip(EVE, 41, SALLY)).isDone());
+        assertTrue(brings(BELLA, slip(EVE, 41, BELLA)).isPaid());
+        assertFalse(brings(SALLY, slip(EVE, 41, SALLY)).isPaid());
         Verdict verdict = onlyVerdict();
         assertEquals(EVE.id(), verdict.file().charge().accused());
         assertEquals(EvidenceClass.PROOF, verdict.file().charge().evidenceClass());
@@ -122,7 +124,7 @@ class CloudTest {
     @Test
     void aBuyerWhoPaysWithACoinThatSheOrderedWithIsRefusedAndThatIsAll() {
         Client bella = wire.client(BELLA);
-        List<MacCoin> coins = new MacClient(bella).coins().join();
+        List<MacCoin> coins = new MacClient(bella).coins().join().orThrow();
         RequestId request = buy(new MarketClient(bella), 1);
         market(SALLY)
                 .reply(request, 3, ByteString.copyFromUtf8("a haircut"))
@@ -368,8 +370,8 @@ class CloudTest {
         return PaymentSlip.sign(ServiceHarness.groupId(), payer, 0, spends, START + 100 * HOUR);
     }
 
-    private Reply brings(Identity receiver, PaymentSlip slip) {
-        return harness.execute(receiver, Ledger.TAG, LedgerCommands.redeem(slip));
+    private Redeemed brings(Identity receiver, PaymentSlip slip) {
+        return harness.client(receiver).call(new Redeem(slip));
     }
 
     private void advance(long micros) {

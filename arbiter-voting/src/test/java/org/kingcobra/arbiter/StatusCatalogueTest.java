@@ -28,7 +28,7 @@ class StatusCatalogueTest {
                 }
             }
         }
-        for (Status status : new Status[] {LedgerStatus.DOUBLE_SPEND}) {
+        for (Status status : new Status[] {LedgerStatus.NOT_THE_OWNER}) {
             assertEquals(status, Statuses.of(Reply.ended(status, ByteString.EMPTY)));
         }
     }

@@ -29,7 +29,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 
 /**
@@ -92,8 +92,8 @@ final class MarketBench {
 
     static MarketBench empty() {
         MarketBench bench = beforeTime();
-        bench.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(COIN_VALUE, COINS_EACH, BELLA.id()));
-        bench.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(COIN_VALUE, COINS_EACH, BORIS.id()));
+        bench.harness.execute(MINT, new Mint(COIN_VALUE, COINS_EACH, BELLA.id()));
+        bench.harness.execute(MINT, new Mint(COIN_VALUE, COINS_EACH, BORIS.id()));
         bench.harness.advanceTo(START);
         return bench;
     }

@@ -54,7 +54,7 @@ class OrderMemoryTest {
                 CompletionException.class,
                 () -> new MarketClient(client).request(order).join());
         UnreliableClient restarted = program();
-        assertEquals(7, new MacClient(restarted).coins().join().size());
+        assertEquals(7, new MacClient(restarted).coins().join().orThrow().size());
         MarketClient.Settled settled =
                 new MarketClient(restarted).settle().join().get(0);
         assertEquals(order, settled.order());

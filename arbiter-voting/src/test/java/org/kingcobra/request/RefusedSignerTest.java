@@ -23,8 +23,9 @@ class RefusedSignerTest {
     @Test
     void aRefusedPartyCannotTradeThroughAnotherSender() {
         long deadline = MarketBench.START + MarketBench.HOUR;
-        MacTransaction buying =
-                wallet(BELLA).transaction().pay(wallet(BELLA).coins().join().get(0), SALLY.id());
+        MacTransaction buying = wallet(BELLA)
+                .transaction()
+                .pay(wallet(BELLA).coins().join().orThrow().get(0), SALLY.id());
         MacTransaction selling =
                 wallet(SALLY).transaction().issue(new Goods(SALLY.id(), "haircut", 1, deadline), BELLA.id());
         JointTransaction terms = buying.propose("", deadline).and(selling.propose("", deadline));

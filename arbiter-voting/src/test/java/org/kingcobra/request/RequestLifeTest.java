@@ -27,10 +27,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService.RequestExpired;
 import org.kingcobra.request.RequestService.RequestReplied;
@@ -85,9 +86,7 @@ class RequestLifeTest {
                 () -> bench.client(left.get(0).provider().equals(SIMON.id()) ? SIMON : SALLY)
                         .reply(left.get(0).id(), 10, bytes("late")));
         done(bench.harness.execute(
-                SALLY,
-                Ledger.TAG,
-                LedgerCommands.refund(RequestService.escrow(left.get(0).id()))));
+                SALLY, new Money.Refund(RequestService.escrow(left.get(0).id()))));
         assertEquals(RequestState.EXPIRED, bench.request(left.get(0).id()).state());
         int inOneAdvance = open.size() - left.size();
         for (int i = 1; i <= 1 + left.size() / inOneAdvance; i++) {
@@ -123,10 +122,9 @@ class RequestLifeTest {
     void partiesCannotEndTheEscrowOfARequestBehindTheMarketsBack() {
         ServiceRequest open = bench.published(1);
         var before = bench.roots();
-        Reply early =
-                bench.harness.execute(BELLA, Ledger.TAG, LedgerCommands.release(RequestService.escrow(open.id())));
+        Reply early = bench.harness.execute(BELLA, new Money.Release(RequestService.escrow(open.id())));
         assertTrue(early.is(MarketStatus.ESCROW_IS_A_REQUESTS), early::text);
-        Reply back = bench.harness.execute(SALLY, Ledger.TAG, LedgerCommands.refund(RequestService.escrow(open.id())));
+        Reply back = bench.harness.execute(SALLY, new Money.Refund(RequestService.escrow(open.id())));
         assertTrue(back.is(MarketStatus.ESCROW_IS_A_REQUESTS), back::text);
         assertEquals(before, bench.roots());
         done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
@@ -191,12 +189,12 @@ class RequestLifeTest {
         var budget = new LedgerConfiguration.Budget(250, 1_000_000, 10, 24 * HOUR);
         MarketBench crowded =
                 MarketBench.withoutMoney(new LedgerConfiguration(MINT.id(), 1_000_000, List.of(1L), budget));
-        crowded.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(1, 100, BORIS.id()));
-        crowded.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(1, 40, BELLA.id()));
+        crowded.harness.execute(MINT, new Mint(1, 100, BORIS.id()));
+        crowded.harness.execute(MINT, new Mint(1, 40, BELLA.id()));
         crowded.harness.advanceTo(START);
         for (int coin = 1; coin <= 5; coin++) {
             List<Spend> penny = List.of(new Spend(new CoinId(coin), 0, SIMON.id()));
-            done(crowded.harness.execute(BORIS, Ledger.TAG, LedgerCommands.hold(penny, START + HOUR)));
+            done(crowded.harness.execute(BORIS, new OpenEscrow(penny, START + HOUR)));
         }
         done(crowded.client(SALLY).defineType(HAIRCUT, "haircut"));
         done(crowded.client(SALLY).offer(HAIRCUT, "sallys-salon", 1, HOUR));
@@ -273,7 +271,7 @@ class RequestLifeTest {
     void oneCoinNamedOftenBuysNothingHoweverMuchItIsWorth() {
         long huge = LedgerConfiguration.DENOMINATION_MAX;
         MarketBench rich = MarketBench.withoutMoney(new LedgerConfiguration(MINT.id(), Long.MAX_VALUE, List.of(huge)));
-        rich.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(huge, 1, BELLA.id()));
+        rich.harness.execute(MINT, new Mint(huge, 1, BELLA.id()));
         rich.harness.advanceTo(START);
         done(rich.client(SALLY).defineType(HAIRCUT, "haircut"));
         done(rich.client(SALLY).offer(HAIRCUT, "sallys-salon", 30, HOUR));

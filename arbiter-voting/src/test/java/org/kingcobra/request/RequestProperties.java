@@ -29,8 +29,7 @@ import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.Money;
 import org.kingcobra.request.RequestService.RequestExpired;
 import org.kingcobra.request.RequestService.RequestReplied;
 
@@ -91,12 +90,12 @@ class RequestProperties {
                 }
                 case LEDGER_RELEASE ->
                     pick(deed)
-                            .ifPresent(id -> bench.harness.execute(
-                                    buyer, Ledger.TAG, LedgerCommands.release(RequestService.escrow(id))));
+                            .ifPresent(
+                                    id -> bench.harness.execute(buyer, new Money.Release(RequestService.escrow(id))));
                 case LEDGER_REFUND ->
                     pick(deed)
-                            .ifPresent(id -> bench.harness.execute(
-                                    seller, Ledger.TAG, LedgerCommands.refund(RequestService.escrow(id))));
+                            .ifPresent(
+                                    id -> bench.harness.execute(seller, new Money.Refund(RequestService.escrow(id))));
                 case REFUSE -> bench.refuse(seller);
                 case READMIT -> bench.readmit(seller);
                 case REPORT ->

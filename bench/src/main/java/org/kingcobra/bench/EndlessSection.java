@@ -26,10 +26,9 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
 import org.kingcobra.mac.TrailProof;
 
 /** One shipped replica in a folder, over a long history: its heap, its archive, and a proof of the first hop after a restart. */
@@ -144,18 +143,17 @@ final class EndlessSection {
         try (ReplicaGroup group = Replicas.embedded(1, options, Holders.ledger());
                 Client client = group.client(Identities.generate())) {
             CoinId coin = new CoinId(1);
-            Reply reply = client.execute(Ledger.TAG, LedgerCommands.trailProof(coin, 1));
+            ByteString bytes = client.call(new ProveTrail(coin, 1));
             stage.note(Figure.of("from a restart to the proof of hop 1", (System.nanoTime() - start) / 1e9, "s"));
-            TrailProof proof = TrailProof.decode(reply.result())
+            TrailProof proof = TrailProof.decode(bytes)
                     .toOptional()
-                    .orElseThrow(() -> new LoadFailedException("expected a proof, got " + reply));
+                    .orElseThrow(() -> new LoadFailedException("expected the bytes of a proof"));
             // The root is trusted because the replica signed this reply.
             String reason = proof.reasonAgainst(coin, proof.opening().root());
             if (!reason.isEmpty() || proof.trail().steps().get(0).hop().count() != transfers + scale.coins()) {
                 throw new LoadFailedException("expected a proof of hop 1 among all hops: " + reason);
             }
-            stage.note(Figure.of(
-                    "that proof, verified offline in one call", reply.result().size(), "B"));
+            stage.note(Figure.of("that proof, verified offline in one call", bytes.size(), "B"));
         }
     }
 

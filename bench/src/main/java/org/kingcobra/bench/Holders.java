@@ -8,15 +8,16 @@ import java.util.stream.Stream;
 import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerConfiguration;
 
 /** The clients of a load of transfers. A transfer is one {@code long}, so that the load generator costs little. */
@@ -45,8 +46,8 @@ final class Holders {
     private void issue(Client mint, int person) {
         int end = firstCoin(person + 1);
         for (int coin = firstCoin(person); coin < end; coin += MINTED_TOGETHER) {
-            Reply reply = mint.execute(
-                    Ledger.TAG, LedgerCommands.mint(1, Math.min(MINTED_TOGETHER, end - coin), ids[person], coin));
+            Answer<Minted> reply = mint.submit(new Mint(1, Math.min(MINTED_TOGETHER, end - coin), ids[person], coin))
+                    .join();
             if (!reply.isDone()) {
                 throw new LoadFailedException("the ledger refused to mint with status " + reply.status());
             }

@@ -76,7 +76,8 @@ final class MarketAct {
 
     /** Orders, and plays the seller; what the buyer reports later, if anything. */
     private Optional<Runnable> trade(String buyer, String seller) {
-        MacCoin coin = await(new MacClient(scene.client(buyer)).coins()).get(0);
+        MacCoin coin =
+                await(new MacClient(scene.client(buyer)).coins()).orThrow().get(0);
         PurchaseOrder order = new PurchaseOrder(
                 messageIds(buyer).next(),
                 TYPE,

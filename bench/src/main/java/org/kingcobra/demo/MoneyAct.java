@@ -4,11 +4,12 @@ import static org.kingcobra.demo.Scene.await;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.Moves;
 import org.kingcobra.mac.PaymentSlip;
+import org.kingcobra.mac.Redeemed;
 import org.kingcobra.mac.Spend;
 
 /** The mint issues coins, one is given away, and a buyer promises one to two sellers. */
@@ -40,7 +41,8 @@ final class MoneyAct {
     }
 
     private static void payOnce(Scene scene, String buyer) {
-        MacCoin coin = await(new MacClient(scene.client(buyer)).coins()).get(0);
+        MacCoin coin =
+                await(new MacClient(scene.client(buyer)).coins()).orThrow().get(0);
         String receiver = Cast.sellers().get(0);
         Moves moves = await(coin.move(scene.company().id(receiver)));
         scene.story()
@@ -51,7 +53,8 @@ final class MoneyAct {
 
     /** Both receivers get a payment slip for the same coin: the first to bring it has the coin, the other has the proof. */
     static void spendTwice(Scene scene, String payer, List<String> receivers) {
-        MacCoin coin = await(new MacClient(scene.client(payer)).coins()).get(0);
+        MacCoin coin =
+                await(new MacClient(scene.client(payer)).coins()).orThrow().get(0);
         long deadlineMicros = scene.clock().getAsLong() + SLIPS_HOLD_MICROS;
         List<PaymentSlip> slips = receivers.stream()
                 .map(receiver -> PaymentSlip.sign(
@@ -66,7 +69,11 @@ final class MoneyAct {
         }
         for (int i = 0; i < receivers.size(); i++) {
             MacClient receiver = new MacClient(scene.client(receivers.get(i)));
-            LedgerStatus status = await(receiver.redeem(slips.get(i))).status();
+            Answer<Redeemed> answer = await(receiver.redeem(slips.get(i)));
+            String status =
+                    answer.value().filter(redeemed -> !redeemed.isPaid()).isPresent()
+                            ? "DOUBLE_SPEND"
+                            : answer.status().name();
             scene.story().tell("%-9s brings the slip to the ledger: %s", receivers.get(i), status);
         }
     }

@@ -5,14 +5,18 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Minted;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.Mint;
-import org.kingcobra.mac.wire.MintReply;
-import org.kingcobra.mac.wire.Retire;
 import org.kingcobra.mac.wire.Transfer;
 
 /** The ledger written a second time, with an object for each coin: who holds it, how often it has moved, whether it is gone. */
@@ -77,35 +81,38 @@ final class CoinBook {
     }
 
     /** What a command that changes something must answer; of refusals and questions, nothing is said. */
-    Optional<Reply> apply(Ordered command) {
+    Optional<Reply> apply(int service, Ordered command) {
         sequence = command.sequence();
+        ByteString payload = command.payload();
+        if (service == NamedRequest.TAG) {
+            return NamedRequest.decode(payload, Mint.class)
+                    .flatMap(asked -> mint(asked, command.client()))
+                    .or(() -> NamedRequest.decode(payload, Retire.class)
+                            .flatMap(asked -> retire(asked, command.client())))
+                    .or(() -> NamedRequest.decode(payload, Reap.class).map(asked -> done(reap())));
+        }
         try {
-            LedgerCommand parsed = LedgerCommand.parseFrom(command.payload());
-            return switch (parsed.getCommandCase()) {
-                case MINT -> mint(parsed.getMint(), command.client());
-                case TRANSFER_BATCH -> transfer(parsed.getTransferBatch(), command.client());
-                case RETIRE -> retire(parsed.getRetire(), command.client());
-                case REAP -> Optional.of(Reply.done(reap()));
-                default -> Optional.empty();
-            };
+            LedgerCommand parsed = LedgerCommand.parseFrom(payload);
+            return parsed.hasTransferBatch() ? transfer(parsed.getTransferBatch(), command.client()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
+    }
+
+    private static Reply done(Object answer) {
+        return Reply.done(RecordCodec.ofValue(answer).encode(answer));
     }
 
     private Optional<Reply> mint(Mint asked, ClientId signer) {
         if (!signer.equals(mint)) {
             return Optional.empty();
         }
-        MintReply reply = MintReply.newBuilder()
-                .setFirstSerial(coins.size() + 1L)
-                .setCount(asked.getCount())
-                .build();
-        for (int i = 0; i < asked.getCount(); i++) {
-            coins.add(new Coin(asked.getDenomination(), new ClientId(asked.getReceiver())));
-            minted += asked.getDenomination();
+        CoinId first = new CoinId(coins.size() + 1L);
+        for (int i = 0; i < asked.count(); i++) {
+            coins.add(new Coin(asked.denomination(), asked.receiver()));
+            minted += asked.denomination();
         }
-        return Optional.of(Reply.done(reply.toByteString()));
+        return Optional.of(done(new Minted(first, asked.count())));
     }
 
     /** Of one coin. */
@@ -119,20 +126,21 @@ final class CoinBook {
     }
 
     private Optional<Reply> retire(Retire asked, ClientId signer) {
-        Optional<Coin> coin = held(asked.getCoins(0), asked.getHops(0), signer);
+        Optional<Coin> coin =
+                held(asked.coins().get(0).serial(), asked.coins().get(0).hop(), signer);
         coin.ifPresent(going -> {
             going.retired = true;
             retired += going.value;
             toReap++;
         });
-        return coin.map(gone -> Reply.DONE);
+        return coin.map(gone -> done(Done.DONE));
     }
 
-    private ByteString reap() {
+    private int reap() {
         reaped = retired;
-        String count = Integer.toString(toReap);
+        int count = toReap;
         toReap = 0;
-        return ByteString.copyFromUtf8(count);
+        return count;
     }
 
     /** The ledger reaps by itself when time passes, now and then. */

@@ -86,7 +86,7 @@ public final class MoneyWorkload implements Workload {
             return new Model() {
                 @Override
                 public Optional<Reply> apply(int service, Ordered command) {
-                    return book.apply(command);
+                    return book.apply(service, command);
                 }
 
                 @Override

@@ -1,11 +1,10 @@
 package org.kingcobra.workload;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.Reader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
@@ -13,8 +12,13 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.mac.wire.HoldingsReply;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.Size;
 
@@ -56,50 +60,54 @@ final class Trader extends ServiceUser {
         return envelope;
     }
 
-    private void add(List<RequestedOperation> envelope, ByteString command) {
-        ask(envelope, Ledger.TAG, command, waits ? this::readHoldings : Reader.NONE);
+    private void add(List<RequestedOperation> envelope, RequestedOperation command) {
+        ask(envelope, command.service(), command.payload(), waits ? this::readHoldings : Reader.NONE);
     }
 
-    private ByteString draw() {
+    private RequestedOperation draw() {
         int what = random.below(16);
         if (what == 0 && !spent.isEmpty()) { // an attempt to spend twice, or what has become another's
             Spend gone = random.pick(spent);
             return spend(gone.coin(), gone.hop() + random.below(2));
         }
         if (what == 1) {
-            return LedgerCommands.reap();
+            return RequestedOperation.of(new Reap());
         }
         if (what == 2) {
-            return spent.isEmpty()
-                    ? LedgerCommands.supply()
-                    : LedgerCommands.trail(random.pick(spent).coin(), 0);
+            return RequestedOperation.of(
+                    spent.isEmpty()
+                            ? new TotalSupply()
+                            : new TrailOf(random.pick(spent).coin(), 0));
         }
         if (what <= 4 && me == MINT) {
             return what == 3 ? mint(RESERVE, RESERVE_COINS) : mint(random.pick(all), 1);
         }
         if (coins.isEmpty()) {
             waits = true;
-            return LedgerCommands.holdings(all.get(me), 1);
+            return RequestedOperation.of(holdings());
         }
         Spend coin = coins.remove();
-        return what <= 6 ? LedgerCommands.retire(List.of(coin)) : spend(coin.coin(), coin.hop());
+        return what <= 6 ? RequestedOperation.of(Retire.of(List.of(coin))) : spend(coin.coin(), coin.hop());
     }
 
-    private ByteString mint(ClientId receiver, int count) {
-        return LedgerCommands.mint(random.pick(DENOMINATIONS), count, receiver);
+    private RequestedOperation mint(ClientId receiver, int count) {
+        return RequestedOperation.of(new Mint(random.pick(DENOMINATIONS), count, receiver));
     }
 
-    private ByteString spend(CoinId coin, int hop) {
+    private RequestedOperation spend(CoinId coin, int hop) {
         Spend spend = new Spend(coin, hop, random.pick(all));
         spent.add(spend);
-        return LedgerCommands.transferBatch(List.of(spend));
+        return new RequestedOperation(Ledger.TAG, LedgerCommands.transferBatch(List.of(spend)));
     }
 
-    private void readHoldings(Reply reply) throws InvalidProtocolBufferException {
+    private HoldingsOf holdings() {
+        return new HoldingsOf(all.get(me), 1);
+    }
+
+    private void readHoldings(Reply reply) {
         waits = false;
-        HoldingsReply holdings = HoldingsReply.parseFrom(reply.result());
-        for (int i = 0; i < holdings.getCoinsCount(); i++) {
-            coins.add(new Spend(new CoinId(holdings.getCoins(i)), holdings.getHops(i), all.get(me)));
-        }
+        NamedRequest.answer(holdings(), reply).value().stream()
+                .flatMap(page -> page.coins().stream())
+                .forEach(coin -> coins.add(new Spend(coin.id(), coin.hop(), all.get(me))));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
@@ -46,8 +47,7 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 
 /** One fixed value of everything that replicas send or store. */
 final class FormatSamples {
@@ -59,7 +59,8 @@ final class FormatSamples {
             new Genesis(Digest.ZERO.bytes(), REPLICAS.stream().map(Identity::id).toList(), Optional.of(CLIENT.id()));
     static final ByteString TEXT = ByteString.copyFromUtf8("sample");
     static final LogSettings LOG = new LogSettings(TEXT, 0x0123_4567_89ab_cdefL, LogSettings.SEGMENT_BYTES);
-    static final ByteString ENVELOPE = envelope(Ledger.TAG, LedgerCommands.mint(5, 3, CLIENT.id()), 1);
+    static final ByteString ENVELOPE =
+            envelope(NamedRequest.TAG, NamedRequest.payloadOf(new Mint(5, 3, CLIENT.id())), 1);
     static final Slot SLOT = new Slot(0, 1, 2);
 
     private static final Membership MEMBERSHIP =

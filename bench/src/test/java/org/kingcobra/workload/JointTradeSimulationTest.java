@@ -1,6 +1,5 @@
 package org.kingcobra.workload;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -38,13 +38,14 @@ import org.kingcobra.mac.GoodsReceipt;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.MacTransaction;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.check.Check;
@@ -204,7 +205,7 @@ class JointTradeSimulationTest {
 
         @Override
         protected RequestedOperation harmlessQuestion() {
-            return new RequestedOperation(Ledger.TAG, LedgerCommands.supply());
+            return RequestedOperation.of(new TotalSupply());
         }
 
         @Override
@@ -220,7 +221,9 @@ class JointTradeSimulationTest {
                             choice == 1 ? random.pick(bazaar.signed) : bazaar.signed.get(bazaar.signed.size() - 1));
                 } else {
                     task = wallet.coins()
-                            .thenAcceptBoth(wallet.receipts(), (coins, receipts) -> offer(wallet, coins, receipts));
+                            .thenAcceptBoth(
+                                    wallet.receipts(),
+                                    (coins, receipts) -> offer(wallet, coins.orThrow(), receipts.orThrow()));
                 }
             }
         }
@@ -282,16 +285,19 @@ class JointTradeSimulationTest {
         @Override
         public void answered(int service, Ordered command, Reply reply) {
             sequence = command.sequence();
-            if (service != Ledger.TAG || reply.is(HostStatus.MALFORMED_COMMAND)) {
+            if (service != NamedRequest.TAG || reply.is(HostStatus.MALFORMED_COMMAND)) {
                 return;
             }
-            LedgerCommand asked = assertDoesNotThrow(() -> LedgerCommand.parseFrom(command.payload()));
-            if (asked.hasMint() && reply.isDone()) {
-                holders.addAll(Collections.nCopies(
-                        asked.getMint().getCount(), new ClientId(asked.getMint().getReceiver())));
-            } else if (asked.hasCommit()) {
-                commit(JointTransaction.decode(asked.getCommit()).toOptional().orElseThrow(), command, reply);
-            }
+            NamedRequest.decode(command.payload(), Mint.class)
+                    .filter(mint -> reply.isDone())
+                    .ifPresent(mint -> holders.addAll(Collections.nCopies(mint.count(), mint.receiver())));
+            NamedRequest.decode(command.payload(), Commit.class)
+                    .ifPresent(commit -> commit(
+                            JointTransaction.decode(commit.transaction())
+                                    .toOptional()
+                                    .orElseThrow(),
+                            command,
+                            reply));
         }
 
         private void commit(JointTransaction trade, Ordered command, Reply reply) {

@@ -10,6 +10,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -19,7 +20,11 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.check.Check.Ending;
 import org.kingcobra.sim.check.Check.Executed;
@@ -39,17 +44,22 @@ class MoneyInvariantsTest {
     private final Violations findings = new Violations();
     private final MoneyInvariants invariants = new MoneyInvariants(book, findings);
 
-    private void order(Identity who, ByteString command) {
+    private void order(Identity who, RequestedOperation command) {
         order(who, command, command);
     }
 
     /** The ledger hears of one thing and the book of another. */
-    private void order(Identity who, ByteString forLedger, ByteString forBook) {
-        Reply reply = harness.execute(who, Ledger.TAG, forLedger);
+    private void order(Identity who, RequestedOperation forLedger, RequestedOperation forBook) {
+        Reply reply = harness.execute(who, forLedger.service(), forLedger.payload());
         long sequence = harness.sequence();
         Ordered command = new Ordered(
-                sequence, 0, new OperationId(who.id(), sequence), forBook, 0, new Origin(ByteString.EMPTY, 0));
-        Optional<Reply> expected = book.apply(command);
+                sequence,
+                0,
+                new OperationId(who.id(), sequence),
+                forBook.payload(),
+                0,
+                new Origin(ByteString.EMPTY, 0));
+        Optional<Reply> expected = book.apply(forBook.service(), command);
         if (forLedger.equals(forBook)) {
             assertEquals(expected.orElse(reply), reply);
         }
@@ -57,12 +67,13 @@ class MoneyInvariantsTest {
         invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
     }
 
-    private static ByteString spend(int serial, int hop, ClientId receiver) {
-        return LedgerCommands.transferBatch(List.of(new Spend(new CoinId(serial), hop, receiver)));
+    private static RequestedOperation spend(int serial, int hop, ClientId receiver) {
+        return new RequestedOperation(
+                Ledger.TAG, LedgerCommands.transferBatch(List.of(new Spend(new CoinId(serial), hop, receiver))));
     }
 
-    private static ByteString retire(int serial, int hop) {
-        return LedgerCommands.retire(List.of(new Spend(new CoinId(serial), hop, BOB)));
+    private static RequestedOperation retire(int serial, int hop) {
+        return RequestedOperation.of(Retire.of(List.of(new Spend(new CoinId(serial), hop, BOB))));
     }
 
     private List<String> found() {
@@ -73,44 +84,47 @@ class MoneyInvariantsTest {
 
     @Test
     void bookAndLedgerAgreeOnWhatIsMintedSpentSpentAgainRetiredAndReaped() {
-        order(MINT, LedgerCommands.mint(5, 3, ALICE.id()));
+        order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, spend(1, 0, BOB));
         order(ALICE, spend(1, 0, CAROL));
         order(ALICE, spend(7, 0, CAROL));
         order(ALICE, retire(2, 0));
         order(ALICE, retire(2, 0));
-        order(ALICE, LedgerCommands.reap());
-        order(ALICE, LedgerCommands.mint(5, 1, ALICE.id()));
-        order(ALICE, LedgerCommands.supply());
-        order(ALICE, ByteString.copyFromUtf8("?"));
+        order(ALICE, RequestedOperation.of(new Reap()));
+        order(ALICE, RequestedOperation.of(new Mint(5, 1, ALICE.id())));
+        order(ALICE, RequestedOperation.of(new TotalSupply()));
+        order(ALICE, new RequestedOperation(Ledger.TAG, ByteString.copyFromUtf8("?")));
         assertEquals(List.of(), found());
     }
 
     @Test
     void aCoinThatWentToAnotherThanItsSpendSaysIsFound() {
-        order(MINT, LedgerCommands.mint(5, 3, ALICE.id()));
+        order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, spend(1, 0, CAROL), spend(1, 0, BOB));
         assertEquals(List.of("I4"), found());
     }
 
     @Test
     void valueThatNobodyMintedIsFound() {
-        order(MINT, LedgerCommands.mint(5, 3, ALICE.id()), LedgerCommands.mint(5, 2, ALICE.id()));
+        order(
+                MINT,
+                RequestedOperation.of(new Mint(5, 3, ALICE.id())),
+                RequestedOperation.of(new Mint(5, 2, ALICE.id())));
         assertEquals(List.of("I5"), found());
     }
 
     @Test
     void aCoinThatIsGoneThoughNobodyRetiredItIsFound() {
-        order(MINT, LedgerCommands.mint(5, 3, ALICE.id()));
-        order(ALICE, retire(1, 0), LedgerCommands.supply());
+        order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
+        order(ALICE, retire(1, 0), RequestedOperation.of(new TotalSupply()));
         assertEquals(List.of("I5", "I4"), found());
     }
 
     @Test
     void aCoinThatIsReapedBeforeItsTimeIsFound() {
-        order(MINT, LedgerCommands.mint(5, 3, ALICE.id()));
+        order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, retire(1, 0));
-        order(ALICE, LedgerCommands.reap(), LedgerCommands.supply());
+        order(ALICE, RequestedOperation.of(new Reap()), RequestedOperation.of(new TotalSupply()));
         assertEquals(List.of("I5"), found());
     }
 }

@@ -2,10 +2,7 @@ package org.kingcobra.mac;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.ledger.Participants;
@@ -15,31 +12,6 @@ import org.kingcobra.mac.ledger.Participants;
  * in constant time whether they still agree (I5).
  */
 final class Books {
-    private static final int SUPPLY_NUMBERS = 6;
-
-    private static final Codec<Supply> CODEC = new Codec<>() {
-        @Override
-        public ByteString encode(Supply value) {
-            ByteBuffer bytes = ByteBuffer.allocate(SUPPLY_NUMBERS * Long.BYTES)
-                    .putLong(value.cap())
-                    .putLong(value.minted())
-                    .putLong(value.held())
-                    .putLong(value.escrowed())
-                    .putLong(value.retired())
-                    .putLong(value.reaped());
-            return ByteString.copyFrom(bytes.flip());
-        }
-
-        @Override
-        public Supply decode(ByteString bytes) throws MalformedStateException {
-            if (bytes.size() != SUPPLY_NUMBERS * Long.BYTES) {
-                throw new MalformedStateException("expected six totals, got " + bytes.size() + " bytes");
-            }
-            ByteBuffer in = bytes.asReadOnlyByteBuffer();
-            return new Supply(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
-        }
-    };
-
     private final Participants participants;
     private final ReplicatedCell<Supply> supply;
 
@@ -48,7 +20,7 @@ final class Books {
 
     Books(StateSpace state, Participants participants, long cap) {
         this.participants = participants;
-        supply = state.cell("supply", CODEC, new Supply(cap, 0, 0, 0, 0, 0));
+        supply = state.cell("supply", RecordCodec.of(Supply.class), new Supply(cap, 0, 0, 0, 0, 0));
     }
 
     Supply supply() {

@@ -2,7 +2,6 @@ package org.kingcobra.mac;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import com.google.common.primitives.ImmutableLongArray;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -44,7 +43,7 @@ final class ChangeMaker {
      *
      * @throws RefusedException if there are none; the command must then be undone, because it may have made change
      */
-    ImmutableLongArray exactly(int holder, long amount, boolean toNewcomer, Stamp stamp) {
+    List<Long> exactly(int holder, long amount, boolean toNewcomer, Stamp stamp) {
         RefusedException.unless(amount > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         long balance = holder == 0 ? 0 : state.participants.balance(holder);
         if (balance < amount) {
@@ -59,13 +58,13 @@ final class ChangeMaker {
         List<Integer> chosen = collect(movable, amount, stamp);
         RefusedException.unless(
                 chosen.size() <= COINS_MAX
-                        && chosen.stream().mapToLong(state::value).sum() == amount,
+                        && chosen.stream().mapToLong(coin -> state.value(coin)).sum() == amount,
                 LedgerStatus.AMOUNT_NOT_PAYABLE);
-        return ImmutableLongArray.copyOf(chosen.stream().mapToLong(Integer::longValue));
+        return chosen.stream().map(Integer::longValue).toList();
     }
 
     private void addMovable(List<List<Integer>> movable, int holder, int from, int to, boolean toNewcomer) {
-        state.work.spend((to - from) / LedgerQueries.PASSED_PER_STEP + movable.size());
+        state.work.spend((to - from) / QueryDesk.PASSED_PER_STEP + movable.size());
         for (int coin = state.coins.find(holder, from, to); coin < to; coin = state.coins.find(holder, coin + 1, to)) {
             state.work.spend(HELD_COIN_STEPS);
             List<Integer> equals = movable.get(state.coins.denomination(coin));

@@ -1,15 +1,14 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.Participants;
 import org.kingcobra.mac.ledger.RecordProof;
-import org.kingcobra.mac.wire.DoubleSpendMessage;
 
 /**
  * Evidence of class PROOF that somebody paid one coin to two: the payment slip that was not honoured, and the hop by which the coin
@@ -75,43 +74,24 @@ public record DoubleSpend(
         return (int) participant.index() + 1;
     }
 
+    private record EncodedEvidence(ByteString slip, Trail.Step owned, Trail.Step spent, LedgerRoots roots) {
+        DoubleSpend with(PaymentSlip decoded) {
+            return new DoubleSpend(decoded, owned.hop(), spent.hop(), owned.receiver(), spent.receiver(), roots);
+        }
+    }
+
     ByteString encode() {
-        return DoubleSpendMessage.newBuilder()
-                .setSlip(slip.toMessage())
-                .setOwned(ProofMessages.encode(owned))
-                .setSpent(ProofMessages.encode(spent))
-                .setPayer(ProofMessages.encode(payer))
-                .setReceiver(ProofMessages.encode(receiver))
-                .setHopsRoot(roots.hops().bytes())
-                .setParticipantsRoot(roots.participants().bytes())
-                .build()
-                .toByteString();
+        return RecordCodec.of(EncodedEvidence.class)
+                .encode(new EncodedEvidence(
+                        slip.encode(), new Trail.Step(owned, payer), new Trail.Step(spent, receiver), roots));
     }
 
     /** Total: the evidence that the bytes are, or why they are none. */
     public static Decoded<DoubleSpend> decode(ByteString bytes) {
-        try {
-            DoubleSpendMessage message = DoubleSpendMessage.parseFrom(bytes);
-            return PaymentSlip.decode(message.getSlip().toByteString())
-                    .match(slip -> Decoded.valid(of(slip, message)), Decoded::invalid);
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            return Decoded.invalid("expected evidence of a double spend: " + e.getMessage());
-        }
-    }
-
-    private static DoubleSpend of(PaymentSlip slip, DoubleSpendMessage message) {
-        DoubleSpend evidence = new DoubleSpend(
-                slip,
-                ProofMessages.decode(message.getOwned()),
-                ProofMessages.decode(message.getSpent()),
-                ProofMessages.decode(message.getPayer()),
-                ProofMessages.decode(message.getReceiver()),
-                new LedgerRoots(new Digest(message.getHopsRoot()), new Digest(message.getParticipantsRoot())));
-        // these throw for bytes that are no hop or participant: better here than when the evidence is judged
-        Hop.of(evidence.owned);
-        Hop.of(evidence.spent);
-        Participants.id(evidence.payer);
-        Participants.id(evidence.receiver);
-        return evidence;
+        return Encodings.decode(EncodedEvidence.class, bytes)
+                .match(
+                        encoded -> PaymentSlip.decode(encoded.slip)
+                                .match(slip -> Decoded.valid(encoded.with(slip)), Decoded::invalid),
+                        Decoded::invalid);
     }
 }

@@ -1,11 +1,10 @@
 package org.kingcobra.mac;
 
-import com.google.common.primitives.ImmutableLongArray;
+import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.wire.EscrowState;
 
 /**
  * Coins that their holder cannot dispose of until they go to the payee or come back.
@@ -16,42 +15,17 @@ import org.kingcobra.mac.wire.EscrowState;
  * @param deposit of further coins that the payer cannot dispose of meanwhile, and that always come back
  * @param isManaged whether only the service that opened it by {@link Money.Hold} may close it before its deadline
  */
-record Escrow(
-        int payer,
-        ClientId payee,
-        ImmutableLongArray coins,
-        long deadlineMicros,
-        ImmutableLongArray deposit,
-        boolean isManaged) {
-    static final Codec<Escrow> CODEC = Codec.message(
-            EscrowState.parser(),
-            escrow -> EscrowState.newBuilder()
-                    .setPayer(escrow.payer)
-                    .setPayee(escrow.payee.key())
-                    .addAllCoins(escrow.coins.asList())
-                    .setDeadlineMicros(escrow.deadlineMicros)
-                    .addAllDeposit(escrow.deposit.asList())
-                    .setManaged(escrow.isManaged)
-                    .build(),
-            state -> new Escrow(
-                    state.getPayer(),
-                    new ClientId(state.getPayee()),
-                    ImmutableLongArray.copyOf(state.getCoinsList()),
-                    state.getDeadlineMicros(),
-                    ImmutableLongArray.copyOf(state.getDepositList()),
-                    state.getManaged()));
-
-    Escrow(int payer, ClientId payee, ImmutableLongArray coins, long deadlineMicros) {
-        this(payer, payee, coins, deadlineMicros, ImmutableLongArray.of(), /* isManaged= */ false);
+record Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros, List<Long> deposit, boolean isManaged) {
+    Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros) {
+        this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false);
     }
 
-    Escrow with(ImmutableLongArray moreLocked) {
+    Escrow with(List<Long> moreLocked) {
         return new Escrow(payer, payee, coins, deadlineMicros, moreLocked, isManaged);
     }
 
     Escrow withoutFirst(int count) {
-        return new Escrow(
-                payer, payee, coins.subArray(count, coins.length()).trimmed(), deadlineMicros, deposit, isManaged);
+        return new Escrow(payer, payee, coins.subList(count, coins.size()), deadlineMicros, deposit, isManaged);
     }
 
     HopKind hopKind() {
@@ -60,10 +34,10 @@ record Escrow(
 
     /** All coins that are locked. */
     LongStream locked() {
-        return LongStream.concat(coins.stream(), deposit.stream());
+        return Stream.concat(coins.stream(), deposit.stream()).mapToLong(Long::longValue);
     }
 
     int lockedCount() {
-        return coins.length() + deposit.length();
+        return coins.size() + deposit.size();
     }
 }

@@ -1,19 +1,21 @@
 package org.kingcobra.mac;
 
+import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
-import com.google.common.primitives.ImmutableLongArray;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.IntStream;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.mac.LedgerCommands.CoinAt;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.wire.EscrowName;
-import org.kingcobra.mac.wire.HoldReply;
 
 /**
  * Who may put coins into escrow, release and refund them: clients by commands of their own, services mounted above by calls, the
@@ -33,49 +35,36 @@ final class EscrowDesk {
 
     private final LedgerState state;
     private final TransferRule rule;
-    private final SpendColumns columns;
     private final Escrows escrows;
 
-    EscrowDesk(LedgerState state, TransferRule rule, SpendColumns columns, Escrows escrows) {
+    EscrowDesk(LedgerState state, TransferRule rule, Escrows escrows) {
         this.state = state;
         this.rule = rule;
-        this.columns = columns;
         this.escrows = escrows;
     }
 
-    /** A payer's own command on the columns; answers with the escrow's name. */
-    Reply hold(Ordered command) {
-        EscrowId id = EscrowId.of(command.operation());
-        if (columns.deadlineMicros() <= command.agreedTimeMicros()) {
-            return Reply.refused(LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
-        }
-        Optional<ClientId> payee = new Receivers(state.participants, columns).id(0);
-        if (payee.isEmpty()) {
-            return Reply.refused(LedgerStatus.RECEIVER_UNKNOWN);
-        }
-        ImmutableLongArray coins =
-                ImmutableLongArray.copyOf(IntStream.range(0, columns.count()).mapToLong(columns::coin));
+    /** A payer's own command. */
+    EscrowId hold(OpenEscrow hold, Invocation call) {
+        call.require(hold.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
+        EscrowId id = EscrowId.of(call.ordered().operation());
+        List<Long> coins = Lists.transform(hold.coins(), CoinAt::serial);
         Escrow escrow =
-                new Escrow(state.participants.number(command.client()), payee.get(), coins, columns.deadlineMicros());
-        LedgerStatus status = hold(id, escrow, columns::hop);
-        return status.isDone()
-                ? Reply.done(HoldReply.newBuilder()
-                        .setEscrow(name(id))
-                        .setGroup(state.group(command))
-                        .build()
-                        .toByteString())
-                : refused(status, escrow);
+                new Escrow(state.participants.number(call.client()), hold.payee(), coins, hold.deadlineMicros());
+        require(hold(id, escrow, i -> hold.coins().get(i).hop()), escrow);
+        return id;
     }
 
-    private Reply refused(LedgerStatus status, Escrow escrow) {
-        return switch (status) {
+    /** Refuses the command unless an escrow was opened. */
+    void require(LedgerStatus status, Escrow escrow) {
+        switch (status) {
             case TOO_MANY_ESCROWS ->
-                Reply.refused(
+                throw new RefusedException(
                         status,
                         "now an escrow locks coins worth " + escrows.leastLocked() + ", which the payer does not have");
-            case DEADLINE_TOO_FAR -> Reply.refused(status, "expected one up to " + latestDeadlineMicros(escrow));
-            default -> Reply.refused(status);
-        };
+            case DEADLINE_TOO_FAR ->
+                throw new RefusedException(status, "expected one up to " + latestDeadlineMicros(escrow));
+            default -> status.orRefuse();
+        }
     }
 
     private long latestDeadlineMicros(Escrow escrow) {
@@ -93,30 +82,30 @@ final class EscrowDesk {
         return hold(id, escrow, newestHops(escrow.coins()));
     }
 
-    static ImmutableLongArray serials(List<CoinId> coins) {
-        return ImmutableLongArray.copyOf(coins.stream().mapToLong(CoinId::serial));
+    static List<Long> serials(List<CoinId> coins) {
+        return coins.stream().map(CoinId::serial).toList();
     }
 
-    private IntUnaryOperator newestHops(ImmutableLongArray coins) {
-        return i -> state.exists(coins.get(i)) ? state.position((int) coins.get(i)) : 0;
+    private IntUnaryOperator newestHops(List<Long> coins) {
+        return i -> state.exists(coins.get(i)) ? state.position(coins.get(i).intValue()) : 0;
     }
 
     /** Stops at the first coin that the payer may not give to the payee. The caller then undoes the others. */
-    private LedgerStatus lock(int payer, ClientId payeeId, ImmutableLongArray coins, IntUnaryOperator hops) {
+    private LedgerStatus lock(int payer, ClientId payeeId, List<Long> coins, IntUnaryOperator hops) {
         int payee = state.participants.number(payeeId);
-        for (int i = 0; i < coins.length(); i++) {
+        for (int i = 0; i < coins.size(); i++) {
             LedgerStatus status = rule.check(payer, coins.get(i), hops.applyAsInt(i), payee);
             if (!status.isDone()) {
                 return status;
             }
-            state.coins.escrow((int) coins.get(i));
+            state.coins.escrow(coins.get(i).intValue());
         }
         return LedgerStatus.DONE;
     }
 
     private LedgerStatus hold(EscrowId id, Escrow escrow, IntUnaryOperator hops) {
-        ImmutableLongArray coins = escrow.coins();
-        if (coins.isEmpty() || coins.length() > Escrows.COINS_MAX) {
+        List<Long> coins = escrow.coins();
+        if (coins.isEmpty() || coins.size() > Escrows.COINS_MAX) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
         }
         if (escrow.deadlineMicros() > latestDeadlineMicros(escrow)) {
@@ -131,10 +120,8 @@ final class EscrowDesk {
         long value = escrows.value(escrow);
         long missing = escrows.leastLocked() - value;
         boolean hasMissing = missing <= state.participants.balance(escrow.payer()) - value;
-        ImmutableLongArray deposit =
-                missing > 0 && hasMissing ? escrows.lockDeposit(escrow, missing) : ImmutableLongArray.of();
-        long locked =
-                value + deposit.stream().map(coin -> state.value((int) coin)).sum();
+        List<Long> deposit = missing > 0 && hasMissing ? escrows.lockDeposit(escrow, missing) : List.of();
+        long locked = value + state.value(deposit);
         LedgerStatus admitted = escrows.admits(id, locked);
         if (admitted.isDone()) {
             escrows.open(id, escrow.with(deposit));
@@ -154,7 +141,7 @@ final class EscrowDesk {
         if (escrow.deadlineMicros() <= cause.agreedTimeMicros()) {
             return LedgerStatus.DEADLINE_PASSED;
         }
-        if (!state.hasRoom(escrow.coins().length(), escrow.payee())) {
+        if (!state.hasRoom(escrow.coins().size(), escrow.payee())) {
             return LedgerStatus.LEDGER_FULL;
         }
         escrows.release(id, escrow, new Stamp(cause.sequence(), cause.index()));
@@ -173,16 +160,16 @@ final class EscrowDesk {
         if (isForSlips(escrow)) {
             return LedgerStatus.SET_ASIDE_FOR_SLIPS;
         }
-        if (count < 1 || count > escrow.coins().length()) {
+        if (count < 1 || count > escrow.coins().size()) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
         }
         int mark = state.mark();
-        if (count == escrow.coins().length()) {
+        if (count == escrow.coins().size()) {
             escrows.refund(id, escrow);
         } else {
             escrows.shrink(id, escrow, count);
         }
-        LedgerStatus status = pay(escrow.payer(), payee, escrow.coins().subArray(0, count), cause, escrow.hopKind());
+        LedgerStatus status = pay(escrow.payer(), payee, escrow.coins().subList(0, count), cause, escrow.hopKind());
         if (!status.isDone()) {
             state.undoTo(mark);
         }
@@ -194,11 +181,11 @@ final class EscrowDesk {
         return pay(state.participants.number(payer), payee, serials(coins), cause, HopKind.RELEASED);
     }
 
-    LedgerStatus pay(int payer, ClientId payee, ImmutableLongArray coins, Ordered cause, HopKind kind) {
-        if (coins.isEmpty() || coins.length() > Escrows.COINS_MAX) {
+    LedgerStatus pay(int payer, ClientId payee, List<Long> coins, Ordered cause, HopKind kind) {
+        if (coins.isEmpty() || coins.size() > Escrows.COINS_MAX) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
         }
-        if (!state.hasRoom(coins.length(), payee)) {
+        if (!state.hasRoom(coins.size(), payee)) {
             return LedgerStatus.LEDGER_FULL;
         }
         int mark = state.mark();
@@ -217,46 +204,40 @@ final class EscrowDesk {
         return found.isPresent() ? LedgerStatus.DONE : LedgerStatus.ESCROW_UNKNOWN;
     }
 
-    /** The payer's own command. */
-    Reply release(EscrowId id, Ordered command, Context context) {
-        Optional<Escrow> found = escrows.find(id);
-        if (found.filter(Escrow::isManaged).isPresent()) {
-            return Reply.refused(LedgerStatus.HELD_BY_A_SERVICE);
+    /** The command of the service that opened the escrow, or of the payer. */
+    Done release(Money.Release release, Invocation call) {
+        EscrowId id = release.escrow();
+        if (isIssuer(id, call)) {
+            release(id, call.ordered()).orRefuse();
+            return Done.DONE;
         }
-        if (found.isPresent() && !payer(found.get()).equals(command.client())) {
-            return Reply.refused(LedgerStatus.NOT_THE_PAYER);
-        }
-        if (found.filter(this::isForSlips).isPresent()) {
-            return Reply.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS);
-        }
-        LedgerStatus status = release(id, command);
-        if (!status.isDone()) {
-            return Reply.refused(status);
-        }
-        Escrow escrow = found.orElseThrow();
-        context.emit(new EscrowReleased(id, payer(escrow), escrow.payee(), escrows.value(escrow)));
-        return Reply.DONE;
+        Escrow escrow = escrows.all().require(id, LedgerStatus.ESCROW_UNKNOWN);
+        call.require(!escrow.isManaged(), LedgerStatus.HELD_BY_A_SERVICE);
+        call.require(payer(escrow).equals(call.client()), LedgerStatus.NOT_THE_PAYER);
+        call.require(!isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
+        release(id, call.ordered()).orRefuse();
+        call.emit(new EscrowReleased(id, payer(escrow), escrow.payee(), escrows.value(escrow)));
+        return Done.DONE;
     }
 
-    /** The payee's own command; from the deadline on anybody's. */
-    Reply refund(EscrowId id, Ordered command, Context context) {
-        Optional<Escrow> found = escrows.find(id);
-        if (found.isEmpty()) {
-            return Reply.refused(LedgerStatus.ESCROW_UNKNOWN);
+    /** The command of the service that opened the escrow, or of the payee; from the deadline on anybody's. */
+    Done refund(Money.Refund refund, Invocation call) {
+        EscrowId id = refund.escrow();
+        if (isIssuer(id, call)) {
+            refund(id);
+            return Done.DONE;
         }
-        Escrow escrow = found.get();
-        boolean isDue = escrow.deadlineMicros() <= command.agreedTimeMicros();
-        if (!isDue && escrow.isManaged()) {
-            return Reply.refused(LedgerStatus.HELD_BY_A_SERVICE);
-        }
-        if (!isDue && !escrow.payee().equals(command.client())) {
-            return Reply.refused(LedgerStatus.NOT_THE_PAYEE);
-        }
-        if (!isDue && isForSlips(escrow)) {
-            return Reply.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS);
-        }
-        refundAndTell(id, escrow, isDue, context);
-        return Reply.DONE;
+        Escrow escrow = escrows.all().require(id, LedgerStatus.ESCROW_UNKNOWN);
+        boolean isDue = escrow.deadlineMicros() <= call.nowMicros();
+        call.require(isDue || !escrow.isManaged(), LedgerStatus.HELD_BY_A_SERVICE);
+        call.require(isDue || escrow.payee().equals(call.client()), LedgerStatus.NOT_THE_PAYEE);
+        call.require(isDue || !isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
+        refundAndTell(id, escrow, isDue, call.context());
+        return Done.DONE;
+    }
+
+    private static boolean isIssuer(EscrowId escrow, Invocation call) {
+        return call.caller().equals(OptionalInt.of(escrow.issuer()));
     }
 
     void onTime(long nowMicros, Context context) {
@@ -285,14 +266,5 @@ final class EscrowDesk {
 
     private ClientId payer(Escrow escrow) {
         return state.participants.id(escrow.payer());
-    }
-
-    /** The name on the wire. */
-    static EscrowId id(EscrowName name) {
-        return new EscrowId(name.getIssuer(), name.getName());
-    }
-
-    static EscrowName name(EscrowId id) {
-        return EscrowName.newBuilder().setIssuer(id.issuer()).setName(id.name()).build();
     }
 }

@@ -7,8 +7,6 @@ import java.nio.ByteBuffer;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ByteStrings;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
 
 /**
  * Names an escrow. Each issuing service has names of its own, so that no client can take the name that a service is about to use.
@@ -17,21 +15,6 @@ import org.kingcobra.bft.state.MalformedStateException;
  */
 public record EscrowId(int issuer, ByteString name) implements Comparable<EscrowId> {
     public static final int NAME_BYTES_MAX = 64;
-
-    static final Codec<EscrowId> CODEC = new Codec<>() {
-        @Override
-        public ByteString encode(EscrowId value) {
-            return value.bytes();
-        }
-
-        @Override
-        public EscrowId decode(ByteString bytes) throws MalformedStateException {
-            if (bytes.size() <= Integer.BYTES || bytes.size() > Integer.BYTES + NAME_BYTES_MAX) {
-                throw new MalformedStateException("expected an escrow's id, got " + bytes.size() + " bytes");
-            }
-            return new EscrowId(bytes.asReadOnlyByteBuffer().getInt(), bytes.substring(Integer.BYTES));
-        }
-    };
 
     public EscrowId {
         checkArgument(
@@ -54,12 +37,6 @@ public record EscrowId(int issuer, ByteString name) implements Comparable<Escrow
     /** The number that names it among the escrows of the client that opened it. */
     long operation() {
         return name.substring(ClientId.BYTES).asReadOnlyByteBuffer().getLong();
-    }
-
-    /** Issuer and name in one; equal ids give equal bytes. */
-    ByteString bytes() {
-        ByteBuffer tag = ByteBuffer.allocate(Integer.BYTES).putInt(issuer);
-        return ByteString.copyFrom(tag.flip()).concat(name);
     }
 
     @Override

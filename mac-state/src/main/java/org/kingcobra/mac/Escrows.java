@@ -2,17 +2,14 @@ package org.kingcobra.mac;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import com.google.common.primitives.ImmutableLongArray;
-import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
@@ -25,21 +22,24 @@ final class Escrows {
     private static final int COINS_PER_CHARGE = 4_096;
 
     private final LedgerState state;
-    private final ReplicatedMap<EscrowId, Escrow> open;
-    private final ReplicatedMap<Due, Long> deadlines;
+    private final ServiceMap<EscrowId, Escrow> open;
+    /** The ledger refunds in its own step of time, before any service above acts on that time. So these are no timers. */
+    private final ServiceMap<Due, Done> deadlines;
 
-    Escrows(LedgerState state, StateSpace space) {
+    private record Due(long deadlineMicros, EscrowId id) {}
+
+    Escrows(LedgerState state, Definition service) {
         this.state = state;
-        open = space.map("escrows", EscrowId.CODEC, Escrow.CODEC);
-        deadlines = space.map("escrows.deadlines", Due.CODEC, Codec.LONG);
+        open = service.map("escrows", EscrowId.class, Escrow.class);
+        deadlines = service.map("escrows.deadlines", Due.class, Done.class);
     }
 
     Optional<Escrow> find(EscrowId id) {
         return open.get(id);
     }
 
-    NavigableMap<EscrowId, Escrow> all() {
-        return open.view();
+    ServiceMap<EscrowId, Escrow> all() {
+        return open;
     }
 
     /**
@@ -71,10 +71,10 @@ final class Escrows {
      * Locks free coins of the payer's, lowest serial number first, until they are worth an amount. Returns fewer, perhaps none, if they have
      * less or needs more coins than one escrow may hold.
      */
-    ImmutableLongArray lockDeposit(Escrow escrow, long amount) {
-        ImmutableLongArray.Builder deposit = ImmutableLongArray.builder();
+    List<Long> lockDeposit(Escrow escrow, long amount) {
+        List<Long> deposit = new ArrayList<>();
         int end = state.coins.count() + 1;
-        int room = COINS_MAX - escrow.coins().length();
+        int room = COINS_MAX - escrow.coins().size();
         long left = amount;
         int paidEnd = 1;
         for (int coin = 1;
@@ -82,16 +82,16 @@ final class Escrows {
                 coin = state.coins.find(escrow.payer(), coin + 1, paidEnd)) {
             if (coin == paidEnd) {
                 paidEnd = Math.min(end, coin + COINS_PER_CHARGE);
-                state.work.spend((paidEnd - coin) / LedgerQueries.PASSED_PER_STEP);
+                state.work.spend((paidEnd - coin) / QueryDesk.PASSED_PER_STEP);
             }
             if (state.coins.holder(coin) == escrow.payer() && state.coins.isFree(coin)) {
                 state.coins.escrow(coin);
-                deposit.add(coin);
+                deposit.add((long) coin);
                 left -= state.value(coin);
                 room--;
             }
         }
-        return deposit.build();
+        return deposit;
     }
 
     /** Opens an escrow of coins that the caller has locked. */
@@ -99,7 +99,7 @@ final class Escrows {
         long locked = locked(escrow);
         check(admits(id, locked).isDone(), "escrow %s cannot be opened", id);
         open.put(id, escrow);
-        deadlines.put(new Due(escrow.deadlineMicros(), id), 0L);
+        deadlines.put(new Due(escrow.deadlineMicros(), id), Done.DONE);
         state.books.moveToEscrow(escrow.payer(), locked);
     }
 
@@ -111,16 +111,16 @@ final class Escrows {
     }
 
     /** Free coins of the payer's go to the payee. The caller has checked that they may. */
-    void pay(int payer, ClientId payeeId, ImmutableLongArray coins, Stamp stamp, HopKind kind) {
+    void pay(int payer, ClientId payeeId, List<Long> coins, Stamp stamp, HopKind kind) {
         boolean isNew = state.participants.number(payeeId) == 0;
         int payee = state.participants.register(payeeId);
         long value = 0;
-        for (int i = 0; i < coins.length(); i++) {
-            state.move((int) coins.get(i), payee, stamp, i, kind);
-            value += state.value((int) coins.get(i));
+        for (int i = 0; i < coins.size(); i++) {
+            state.move(coins.get(i).intValue(), payee, stamp, i, kind);
+            value += state.value(coins.get(i).intValue());
         }
         if (isNew) {
-            state.countNewcomer((int) coins.get(0));
+            state.countNewcomer(coins.get(0).intValue());
         }
         state.books.debit(payer, value);
         state.books.credit(payee, value);
@@ -129,7 +129,7 @@ final class Escrows {
     /** Frees the first so many of its coins, but not all. It keeps its place and its deposit. */
     void shrink(EscrowId id, Escrow escrow, int count) {
         Escrow rest = escrow.withoutFirst(count);
-        escrow.coins().subArray(0, count).forEach(coin -> state.coins.free((int) coin));
+        escrow.coins().subList(0, count).forEach(coin -> state.coins.free(coin.intValue()));
         open.put(id, rest);
         state.books.moveToEscrow(escrow.payer(), value(rest) - value(escrow));
     }
@@ -145,7 +145,7 @@ final class Escrows {
 
     /** What the payee would get. */
     long value(Escrow escrow) {
-        return escrow.coins().stream().map(coin -> state.value((int) coin)).sum();
+        return state.value(escrow.coins());
     }
 
     private long locked(Escrow escrow) {
@@ -154,35 +154,10 @@ final class Escrows {
 
     /** The escrow whose deadline is the earliest, if it has come. */
     Optional<EscrowId> due(long nowMicros) {
-        return Optional.ofNullable(deadlines.view().firstEntry())
+        return deadlines
+                .first()
                 .map(Map.Entry::getKey)
                 .filter(due -> due.deadlineMicros <= nowMicros)
                 .map(Due::id);
-    }
-
-    /** By deadline, then by name. */
-    private record Due(long deadlineMicros, EscrowId id) implements Comparable<Due> {
-        static final Codec<Due> CODEC = new Codec<>() {
-            @Override
-            public ByteString encode(Due value) {
-                ByteBuffer deadline = ByteBuffer.allocate(Long.BYTES).putLong(value.deadlineMicros);
-                return ByteString.copyFrom(deadline.flip()).concat(value.id.bytes());
-            }
-
-            @Override
-            public Due decode(ByteString bytes) throws MalformedStateException {
-                if (bytes.size() < Long.BYTES) {
-                    throw new MalformedStateException("expected a deadline, got " + bytes.size() + " bytes");
-                }
-                long deadline = bytes.asReadOnlyByteBuffer().getLong();
-                return new Due(deadline, EscrowId.CODEC.decode(bytes.substring(Long.BYTES)));
-            }
-        };
-
-        @Override
-        public int compareTo(Due other) {
-            int byDeadline = Long.compare(deadlineMicros, other.deadlineMicros);
-            return byDeadline != 0 ? byDeadline : id.compareTo(other.id);
-        }
     }
 }

@@ -6,21 +6,21 @@ import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.ledger.Hop;
+import org.kingcobra.mac.LedgerQueries.HopCount;
+import org.kingcobra.mac.LedgerQueries.HopPage;
+import org.kingcobra.mac.LedgerQueries.HopRow;
+import org.kingcobra.mac.LedgerQueries.HopTotal;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.wire.HopsQuery;
-import org.kingcobra.mac.wire.HopsReply;
-import org.kingcobra.mac.wire.LedgerRead;
 
 /**
  * All hops that a ledger had when the reader was made, oldest first. The reader holds one page of hops, and each coin's
@@ -32,14 +32,6 @@ public final class HopReader implements Iterator<CoinMove> {
     /** Hops in one answer. */
     public static final int PAGE_HOPS_MAX = 8_192;
 
-    /** To read one hop from the archive, and to find its receiver's key. */
-    private static final int HOP_STEPS = 96;
-
-    /** To read the archive's blocks at both ends of a page. */
-    private static final int PAGE_STEPS = 1_024;
-
-    private static final List<HopKind> KINDS = List.of(HopKind.values());
-
     private final Function<ByteString, Reply> read;
     private final long total;
     private final ClientId mint;
@@ -50,15 +42,15 @@ public final class HopReader implements Iterator<CoinMove> {
     private long fetched;
 
     /**
-     * Reads by a function that answers as {@link Ledger#read} does. {@link MacClient#hops} reads from a running group.
+     * Reads by a function that answers a query for {@link NamedRequest#TAG}. {@link MacClient#hops} reads from a running group.
      *
      * @throws IllegalStateException if the query is refused
      */
     public HopReader(Function<ByteString, Reply> read) {
         this.read = read;
-        HopsReply head = ask(0);
-        total = head.getTotal();
-        mint = new ClientId(head.getMint());
+        HopTotal head = ask(new HopCount());
+        total = head.hops();
+        mint = head.mint();
     }
 
     /** The number of hops that this reader yields. */
@@ -74,95 +66,38 @@ public final class HopReader implements Iterator<CoinMove> {
     @Override
     public CoinMove next() {
         if (page.isEmpty() && fetched < total) {
-            decode(ask((int) Math.min(PAGE_HOPS_MAX, total - fetched)));
+            decode(ask(new HopsAfter(fetched, (int) Math.min(PAGE_HOPS_MAX, total - fetched))));
         }
         return page.remove();
     }
 
-    /** The encoded read of so many hops after a hop number. */
-    public static ByteString query(long after, int count) {
-        return LedgerRead.newBuilder()
-                .setHops(HopsQuery.newBuilder().setAfter(after).setCount(count))
-                .build()
-                .toByteString();
-    }
-
-    private HopsReply ask(int count) {
-        Reply reply = read.apply(query(fetched, count));
+    private <R> R ask(Query<R> query) {
+        Reply reply = read.apply(NamedRequest.payloadOf(query));
         checkState(reply.isDone(), "expected the hops after %s, got %s", fetched, reply);
-        try {
-            return HopsReply.parseFrom(reply.result());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected a page of hops: use the group's version of the library", e);
-        }
+        return NamedRequest.answer(query, reply).orThrow();
     }
 
-    private void decode(HopsReply reply) {
-        List<ClientId> receivers = reply.getReceiverTableList().stream()
-                .map(ClientId::new)
-                .map(keys::intern)
-                .toList();
-        Iterator<Long> issued = reply.getValuesList().iterator();
-        for (int i = 0; i < reply.getCoinsCount(); i++) {
-            int serial = reply.getCoins(i);
-            HopKind kind = KINDS.get(reply.getKinds(i));
-            ClientId payee = receivers.get(reply.getReceivers(i));
-            if (reply.getPositions(i) == 0) {
-                holders.add(kind == HopKind.CHANGED ? payee : mint);
+    private void decode(HopPage reply) {
+        List<ClientId> receivers = reply.receivers().stream().map(keys::intern).toList();
+        for (HopRow hop : reply.hops()) {
+            int serial = hop.serial();
+            ClientId payee = receivers.get(hop.receiver());
+            if (hop.position() == 0) {
+                holders.add(hop.kind() == HopKind.CHANGED ? payee : mint);
                 checkState(serial == holders.size(), "expected the issue of coin %s, got %s", holders.size(), serial);
                 values = Longs.ensureCapacity(values, serial, serial / 2);
-                values[serial - 1] = issued.next();
+                values[serial - 1] = hop.value();
             }
             ClientId payer = holders.set(serial - 1, payee);
             page.add(new CoinMove(
                     ++fetched,
-                    reply.getSequences(i),
+                    hop.sequence(),
                     new CoinId(serial),
-                    reply.getPositions(i),
-                    kind,
+                    hop.position(),
+                    hop.kind(),
                     payer,
                     payee,
                     values[serial - 1]));
         }
-    }
-
-    /** The replica's side: answers any bytes. */
-    static Reply answer(LedgerState state, ByteString bytes) {
-        state.work.spend(bytes.size());
-        LedgerRead read;
-        try {
-            read = LedgerRead.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            return Reply.malformed("expected a query for hops");
-        }
-        long after = read.getHops().getAfter();
-        int count = read.getHops().getCount();
-        if (!read.hasHops() || count < 0 || count > PAGE_HOPS_MAX || after < 0 || after > state.hops.size() - count) {
-            return Reply.malformed("expected a query for at most " + PAGE_HOPS_MAX + " existing hops");
-        }
-        state.work.spend(PAGE_STEPS + (long) HOP_STEPS * count);
-        HopsReply.Builder reply = HopsReply.newBuilder();
-        if (count == 0) {
-            reply.setTotal(state.hops.size()).setMint(state.configuration.mint().key());
-        }
-        Map<Integer, Integer> places = new TreeMap<>();
-        for (int i = 1; i <= count; i++) {
-            Hop hop = state.hops.hop(after + i);
-            int place = places.computeIfAbsent(
-                    hop.receiver(),
-                    number ->
-                            reply.addReceiverTable(state.participants.id(number).key())
-                                            .getReceiverTableCount()
-                                    - 1);
-            reply.addCoins((int) hop.serial())
-                    .addPositions(hop.position())
-                    .addKinds(KINDS.indexOf(hop.kind()))
-                    .addSequences(hop.sequence())
-                    .addReceivers(place);
-            if (hop.position() == 0) {
-                reply.addValues(state.value((int) hop.serial()));
-            }
-        }
-        return Reply.done(reply.build().toByteString());
     }
 }

@@ -101,7 +101,7 @@ public final class JointTransaction {
         }
     }
 
-    /** What became of a transaction. The names are stable on the wire. */
+    /** What became of a transaction. */
     public enum Outcome {
         /** All parts were executed. */
         COMMITTED,
@@ -233,10 +233,6 @@ public final class JointTransaction {
     /** Whether the terms name the ledger of this group. */
     public boolean isFor(Digest group) {
         return ledger.equals(ledgerId(group, Ledger.NAME));
-    }
-
-    Digest ledger() {
-        return ledger;
     }
 
     /** Ascending by signer. */

@@ -19,12 +19,25 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.Framed.MalformedCommandException;
-import org.kingcobra.mac.Reaper.Retiring;
-import org.kingcobra.mac.SpendColumns.Shape;
-import org.kingcobra.mac.wire.EscrowName;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HopCount;
+import org.kingcobra.mac.LedgerQueries.HopTotal;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.NextSerial;
+import org.kingcobra.mac.LedgerQueries.OutcomeOf;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.Mint;
-import org.kingcobra.mac.wire.TracedSlip;
 
 /**
  * The replicated ledger: which coins exist, who holds each, and how each came to them. Every command is one step: there is no state
@@ -45,16 +58,13 @@ public final class Ledger implements Service, StakeRegistry {
     private final LedgerState state;
     private final StateRootProofs rootProofs;
     private final SpendColumns columns = new SpendColumns();
-    private final Minting minting;
     private final Transfers transfers;
     private final EscrowDesk escrowDesk;
     private final Escrows escrows;
-    private final SlipDesk slipDesk;
     private final TransactionDesk transactionDesk;
     private final Reaper reaper;
-    private final Retiring retiring;
     private final Fines fines;
-    private final LedgerQueries queries;
+    private final QueryDesk queries;
 
     public Ledger(LedgerConfiguration configuration, Definition service) {
         this(configuration, service, TransferRule::new);
@@ -63,28 +73,45 @@ public final class Ledger implements Service, StakeRegistry {
     /** With another rule of transfer: tests plant their bugs here. */
     Ledger(LedgerConfiguration configuration, Definition service, TransferRule.Factory rules) {
         StateSpace space = service.space();
+        service.capacity(Long.MAX_VALUE); // The configuration's budget bounds the maps.
         state = new LedgerState(configuration, space);
         rootProofs = new StateRootProofs(space);
         TransferRule rule = rules.create(state);
-        minting = new Minting(state);
         transfers = new Transfers(state, rule, columns);
-        escrows = new Escrows(state, space);
-        escrowDesk = new EscrowDesk(state, rule, columns, escrows);
-        slipDesk = new SlipDesk(state, rule, escrows, Ed25519.fastest());
-        transactionDesk = new TransactionDesk(state, rule, escrows, space);
-        reaper = new Reaper(state, space);
-        retiring = new Retiring(state, rule, columns, reaper);
-        ChangeMaker selection = new ChangeMaker(state, reaper);
-        fines = new Fines(state, selection);
-        queries = new LedgerQueries(state, escrows, rootProofs);
+        escrows = new Escrows(state, service);
+        escrowDesk = new EscrowDesk(state, rule, escrows);
+        ReceiptBook receipts = new ReceiptBook(state, escrows, service);
+        transactionDesk = new TransactionDesk(state, rule, receipts, service);
+        reaper = new Reaper(state, rule, space);
+        ChangeMaker change = new ChangeMaker(state, reaper);
+        fines = new Fines(state, change);
+        queries = new QueryDesk(state, escrows, rootProofs);
+        ServicePayments payments = new ServicePayments(state, escrowDesk, change);
 
-        ServicePayments payments = new ServicePayments(state, escrowDesk, selection);
+        service.command(Mint.class, balancing(new Minting(state)::mint));
+        service.command(Retire.class, balancing(reaper::retire));
+        service.command(Reap.class, (reap, call) -> reaper.reap());
+        service.command(OpenEscrow.class, balancing(escrowDesk::hold));
+        service.command(Money.Release.class, balancing(escrowDesk::release));
+        service.command(Money.Refund.class, balancing(escrowDesk::refund));
         service.command(Money.Pay.class, balancing(payments::pay));
         service.command(Money.PayCoins.class, balancing(payments::pay));
         service.command(Money.Hold.class, balancing(payments::hold));
         service.command(Money.HoldCoins.class, balancing(payments::hold));
-        service.command(Money.Release.class, balancing(payments::release));
-        service.command(Money.Refund.class, balancing(payments::refund));
+        service.command(Redeem.class, balancing(new SlipDesk(state, rule, escrows, Ed25519.fastest())::redeem));
+        service.command(Commit.class, balancing(transactionDesk::commit));
+        service.command(ProveTrail.class, queries::proveTrail);
+
+        service.query(BalancesOf.class, queries::balances);
+        service.query(HoldersOf.class, queries::holders);
+        service.query(HoldingsOf.class, queries::holdings);
+        service.query(TotalSupply.class, query -> supply());
+        service.query(NextSerial.class, query -> new CoinId(state.coins.count() + 1L));
+        service.query(TrailOf.class, queries::trail);
+        service.query(OutcomeOf.class, transactionDesk::outcome);
+        service.query(ReceiptsOf.class, receipts::page);
+        service.query(HopCount.class, query -> new HopTotal(state.hops.size(), configuration.mint()));
+        service.query(HopsAfter.class, queries::hops);
     }
 
     /** A handler after which the books must balance, unless it is undone. */
@@ -112,11 +139,12 @@ public final class Ledger implements Service, StakeRegistry {
         return mount(LedgerConfiguration.CODEC.decode(configuration));
     }
 
+    /** Executes a transfer. It has a decoder of its own, which makes no object for a coin. */
     @Override
     public Reply apply(Ordered command, Context context) {
         try {
             state.books.undone(); // a call of a service above may have thrown
-            Reply reply = execute(Framed.read(command.payload()), command, context);
+            Reply reply = transfer(Framed.read(command.payload()), command);
             if (reply.effective()) {
                 state.books.balance();
             }
@@ -131,61 +159,15 @@ public final class Ledger implements Service, StakeRegistry {
         }
     }
 
-    private Reply execute(Framed framed, Ordered command, Context context) throws InvalidProtocolBufferException {
-        ByteString body = framed.body();
-        return switch (framed.field()) {
-            case LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER -> {
-                read(body, Shape.RECEIVERS);
-                yield transfers.each(command);
-            }
-            case LedgerCommand.TRANSFER_FIELD_NUMBER -> {
-                read(body, Shape.RECEIVERS);
-                yield transfers.allOrNothing(command);
-            }
-            case LedgerCommand.HOLD_FIELD_NUMBER -> {
-                read(body, Shape.PAYEE_AND_DEADLINE);
-                yield escrowDesk.hold(command);
-            }
-            case LedgerCommand.RETIRE_FIELD_NUMBER -> {
-                read(body, Shape.NOTHING_ELSE);
-                yield retiring.retire(command);
-            }
-            case LedgerCommand.RELEASE_FIELD_NUMBER ->
-                escrowDesk.release(EscrowDesk.id(EscrowName.parseFrom(body)), command, context);
-            case LedgerCommand.REFUND_FIELD_NUMBER ->
-                escrowDesk.refund(EscrowDesk.id(EscrowName.parseFrom(body)), command, context);
-            case LedgerCommand.REDEEM_FIELD_NUMBER -> redeem(body, 0, command, context);
-            case LedgerCommand.REDEEM_TRACED_FIELD_NUMBER -> {
-                TracedSlip traced = TracedSlip.parseFrom(body);
-                yield redeem(traced.getSlip(), traced.getSpentHop(), command, context);
-            }
-            case LedgerCommand.COMMIT_FIELD_NUMBER,
-                    LedgerCommand.OUTCOME_FIELD_NUMBER,
-                    LedgerCommand.RECEIPTS_FIELD_NUMBER -> transactionDesk.apply(framed, command, context);
-            case LedgerCommand.MINT_FIELD_NUMBER -> minting.mint(Mint.parseFrom(body), command);
-            case LedgerCommand.REAP_FIELD_NUMBER ->
-                Reply.done(ByteString.copyFromUtf8(Integer.toString(reaper.reap())));
-            default -> queries.answer(framed, command);
-        };
-    }
-
-    private Reply redeem(ByteString signed, long spentHop, Ordered command, Context context) {
-        return PaymentSlip.decode(signed)
-                .match(
-                        slip -> slipDesk.redeem(slip, spentHop, command, context),
-                        reason -> Reply.malformed("expected a payment slip"));
-    }
-
-    /** Answers the queries of a {@link HopReader}. */
-    @Override
-    public Reply read(ByteString query) {
-        return HopReader.answer(state, query);
-    }
-
-    private void read(ByteString body, Shape shape) throws InvalidProtocolBufferException {
-        columns.read(body, shape);
+    private Reply transfer(Framed framed, Ordered command) throws InvalidProtocolBufferException {
+        boolean isBatch = framed.field() == LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER;
+        if (!isBatch && framed.field() != LedgerCommand.TRANSFER_FIELD_NUMBER) {
+            throw new MalformedCommandException("a transfer, got field " + framed.field());
+        }
+        columns.read(framed.body());
         state.work.spend((long) COIN_STEPS * columns.count()
                 + (long) RECEIVER_STEPS * columns.table().size());
+        return isBatch ? transfers.each(command) : transfers.allOrNothing(command);
     }
 
     /** Refunds what is due, then lets the reaper run at its intervals. */
@@ -248,9 +230,7 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** Who holds a coin; nobody once it is retired. A coin in escrow is still its payer's. */
     public Optional<ClientId> owner(CoinId coin) {
-        return state.exists(coin.serial()) && !state.coins.isRetired((int) coin.serial())
-                ? Optional.of(state.participants.id(state.coins.holder((int) coin.serial())))
-                : Optional.empty();
+        return state.exists(coin.serial()) ? state.owner((int) coin.serial()) : Optional.empty();
     }
 
     @Override

@@ -1,48 +1,119 @@
 package org.kingcobra.mac;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.mac.wire.BalanceQuery;
-import org.kingcobra.mac.wire.EscrowName;
-import org.kingcobra.mac.wire.Hold;
-import org.kingcobra.mac.wire.HolderQuery;
-import org.kingcobra.mac.wire.HoldingsQuery;
 import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.Mint;
-import org.kingcobra.mac.wire.Reap;
-import org.kingcobra.mac.wire.ReceiptsQuery;
-import org.kingcobra.mac.wire.Retire;
-import org.kingcobra.mac.wire.SupplyQuery;
-import org.kingcobra.mac.wire.TracedSlip;
-import org.kingcobra.mac.wire.TrailQuery;
 import org.kingcobra.mac.wire.Transfer;
 
-/** The payloads of the ledger's commands; {@link MacClient} sends them for you. */
+/**
+ * The ledger's commands; {@link MacClient} sends them for you. Transfers are payloads for {@link Ledger#TAG}, and all others
+ * are records. {@link Money} has those for services, and the release and refund of an escrow.
+ */
 public final class LedgerCommands {
     private LedgerCommands() {}
 
     /**
-     * Issues coins; to be signed by the mint.
+     * Issues coins. Only the mint may.
      *
-     * @param denomination value of each
+     * @param denomination the value of each
+     * @param firstSerial 0, or the serial number that must come next
+     * @param nonces 8 bytes for each coin, if the ledger demands a {@link ProofOfWork}
      */
-    public static ByteString mint(long denomination, int count, ClientId receiver) {
-        return mint(denomination, count, receiver, 0);
+    public record Mint(long denomination, int count, ClientId receiver, long firstSerial, ByteString nonces)
+            implements Command<Minted> {
+        public Mint(long denomination, int count, ClientId receiver, long firstSerial) {
+            this(denomination, count, receiver, firstSerial, ByteString.EMPTY);
+        }
+
+        public Mint(long denomination, int count, ClientId receiver) {
+            this(denomination, count, receiver, 0);
+        }
     }
 
-    /** As {@link #mint(long, int, ClientId)}, refused unless {@code firstSerial} is what comes next. */
-    public static ByteString mint(long denomination, int count, ClientId receiver, long firstSerial) {
-        return encode(LedgerCommand.newBuilder()
-                .setMint(Mint.newBuilder()
-                        .setDenomination(denomination)
-                        .setCount(count)
-                        .setReceiver(receiver.key())
-                        .setFirstSerial(firstSerial)));
+    /** New coins with consecutive serial numbers. */
+    public record Minted(CoinId first, int count) {}
+
+    /** A coin, and how often its holder believes that it has moved. */
+    public record CoinAt(long serial, int hop) {
+        public CoinAt {
+            checkArgument(hop >= 0, "expected a hop of at least 0, got %s", hop);
+        }
+
+        static List<CoinAt> of(List<Spend> spends) {
+            return spends.stream()
+                    .map(spend -> new CoinAt(spend.coin().serial(), spend.hop()))
+                    .toList();
+        }
     }
+
+    /** Puts 1 to 4,096 coins into escrow. If the payee is the payer, they are set aside for a payment slip. */
+    public record OpenEscrow(ClientId payee, List<CoinAt> coins, long deadlineMicros) implements Command<EscrowId> {
+        /** Of spends that all name the payee. */
+        public OpenEscrow(List<Spend> spends, long deadlineMicros) {
+            this(payeeOf(spends), CoinAt.of(spends), deadlineMicros);
+        }
+
+        private static ClientId payeeOf(List<Spend> spends) {
+            checkArgument(
+                    spends.stream().map(Spend::receiver).distinct().count() == 1,
+                    "expected at least one coin, and one payee for all");
+            return spends.get(0).receiver();
+        }
+    }
+
+    /** Gives up to {@value #COINS_MAX} coins up for good, all or none. */
+    public record Retire(List<CoinAt> coins) implements Command<Done> {
+        public static final int COINS_MAX = 32_768;
+
+        public Retire {
+            checkArgument(
+                    !coins.isEmpty() && coins.size() <= COINS_MAX,
+                    "expected 1 to %s coins, got %s",
+                    COINS_MAX,
+                    coins.size());
+        }
+
+        /** Ignores the receivers of the spends. */
+        public static Retire of(List<Spend> spends) {
+            return new Retire(CoinAt.of(spends));
+        }
+    }
+
+    /** Harvests retired coins now, and answers with their number. */
+    public record Reap() implements Command<Integer> {}
+
+    /**
+     * Brings a payment slip. Only the receiver that it names may.
+     *
+     * @param slip see {@link PaymentSlip#encode}
+     * @param spentHop 0, or the number of the hop by which a coin of the slip left the payer. That spares the ledger a search
+     *     that may be too much work. A wrong number is ignored
+     */
+    public record Redeem(ByteString slip, long spentHop) implements Command<Redeemed> {
+        public Redeem(PaymentSlip slip) {
+            this(slip.encode(), 0);
+        }
+    }
+
+    /** Executes an encoded {@link JointTransaction}. Any client may send it, and pays for its work. */
+    public record Commit(ByteString transaction) implements Command<Done> {
+        public Commit(JointTransaction transaction) {
+            this(transaction.encode());
+        }
+    }
+
+    /**
+     * As {@link LedgerQueries.TrailOf}, and answers with the bytes of a {@link TrailProof}. It is ordered, because a very large ledger
+     * records when it has last digested its state for one.
+     */
+    public record ProveTrail(CoinId coin, long fromHop) implements Command<ByteString> {}
 
     /** All spends or none. */
     public static ByteString transfer(List<Spend> spends) {
@@ -69,117 +140,5 @@ public final class LedgerCommands {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("expected a payment", e);
         }
-    }
-
-    /** Puts coins into escrow for a payee; the spends must all name them. */
-    public static ByteString hold(List<Spend> spends, long deadlineMicros) {
-        return TransferColumns.of(spends)
-                .command(
-                        LedgerCommand.HOLD_FIELD_NUMBER,
-                        Hold.newBuilder()
-                                .setDeadlineMicros(deadlineMicros)
-                                .build()
-                                .toByteString());
-    }
-
-    public static ByteString release(EscrowId id) {
-        return encode(LedgerCommand.newBuilder().setRelease(name(id)));
-    }
-
-    public static ByteString refund(EscrowId id) {
-        return encode(LedgerCommand.newBuilder().setRefund(name(id)));
-    }
-
-    private static EscrowName name(EscrowId id) {
-        return EscrowName.newBuilder().setIssuer(id.issuer()).setName(id.name()).build();
-    }
-
-    /** Gives coins up for good; the receivers of the spends are not looked at. */
-    public static ByteString retire(List<Spend> spends) {
-        Retire.Builder columns = Retire.newBuilder();
-        spends.forEach(spend -> columns.addCoins(spend.coin().serial()).addHops(spend.hop()));
-        return encode(LedgerCommand.newBuilder().setRetire(columns));
-    }
-
-    public static ByteString reap() {
-        return encode(LedgerCommand.newBuilder().setReap(Reap.getDefaultInstance()));
-    }
-
-    public static ByteString balances(List<ClientId> participants) {
-        BalanceQuery.Builder query = BalanceQuery.newBuilder();
-        participants.forEach(participant -> query.addParticipants(participant.key()));
-        return encode(LedgerCommand.newBuilder().setBalances(query));
-    }
-
-    public static ByteString holders(List<CoinId> coins) {
-        HolderQuery.Builder query = HolderQuery.newBuilder();
-        coins.forEach(coin -> query.addCoins(coin.serial()));
-        return encode(LedgerCommand.newBuilder().setHolders(query));
-    }
-
-    /** Asks for free coins of a participant from a serial number upwards. */
-    public static ByteString holdings(ClientId participant, long fromSerial) {
-        return encode(LedgerCommand.newBuilder()
-                .setHoldings(HoldingsQuery.newBuilder()
-                        .setParticipant(participant.key())
-                        .setFromSerial(fromSerial)));
-    }
-
-    public static ByteString supply() {
-        return encode(LedgerCommand.newBuilder().setSupply(SupplyQuery.getDefaultInstance()));
-    }
-
-    /**
-     * Asks for a coin's trail.
-     *
-     * @param fromHop {@link Trail#nextHop} of the part before, or 0 for the newest
-     */
-    public static ByteString trail(CoinId coin, long fromHop) {
-        return encode(LedgerCommand.newBuilder()
-                .setTrail(TrailQuery.newBuilder().setCoin(coin.serial()).setFromHop(fromHop)));
-    }
-
-    /** As {@link #trail}, with what leads to the root of the ledger's state. */
-    public static ByteString trailProof(CoinId coin, long fromHop) {
-        return encode(LedgerCommand.newBuilder()
-                .setTrailProof(TrailQuery.newBuilder().setCoin(coin.serial()).setFromHop(fromHop)));
-    }
-
-    /** Brings a payment slip; to be signed by the receiver whom it names. */
-    public static ByteString redeem(PaymentSlip slip) {
-        return encode(LedgerCommand.newBuilder().setRedeem(slip.toMessage()));
-    }
-
-    /**
-     * As {@link #redeem(PaymentSlip)}, where the ledger's own search for a double spend would be too much work.
-     *
-     * @param spentHop the number of the hop by which a coin of the slip left the payer; a wrong one is ignored
-     */
-    public static ByteString redeem(PaymentSlip slip, long spentHop) {
-        return encode(LedgerCommand.newBuilder()
-                .setRedeemTraced(TracedSlip.newBuilder().setSlip(slip.encode()).setSpentHop(spentHop)));
-    }
-
-    /** Executes a joint transaction. Any client may send it, and pays for its work. */
-    public static ByteString commit(JointTransaction transaction) {
-        return encode(LedgerCommand.newBuilder().setCommit(transaction.encode()));
-    }
-
-    /** Asks for the name of a transaction's {@link JointTransaction.Outcome}. */
-    public static ByteString outcome(JointTransaction transaction) {
-        return encode(LedgerCommand.newBuilder().setOutcome(transaction.encode()));
-    }
-
-    /** Asks for a page of a holder's goods receipts, ascending by id; {@link Digest#ZERO} precedes all ids. */
-    public static ByteString receipts(ClientId holder, Digest after) {
-        ReceiptsQuery query = ReceiptsQuery.newBuilder()
-                .setHolder(holder.key())
-                .setAfter(after.bytes())
-                .build();
-        return encode(LedgerCommand.newBuilder().setReceipts(query.toByteString()));
-    }
-
-    private static ByteString encode(LedgerCommand.Builder command) {
-        return command.build().toByteString();
     }
 }

@@ -5,9 +5,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.primitives.Longs;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.ledger.Coins;
-import org.kingcobra.mac.wire.ConfigurationState;
 
 /**
  * What a ledger is founded with; part of its state root, so that replicas founded differently notice at once.
@@ -60,25 +60,7 @@ public record LedgerConfiguration(
     /** So that what one command moves can be added up. */
     public static final long DENOMINATION_MAX = Long.MAX_VALUE / SpendColumns.COINS_MAX;
 
-    static final Codec<LedgerConfiguration> CODEC = Codec.message(
-            ConfigurationState.parser(),
-            configuration -> ConfigurationState.newBuilder()
-                    .setMint(configuration.mint.key())
-                    .setSupplyCap(configuration.supplyCap)
-                    .addAllDenominations(configuration.denominations)
-                    .setCoinMoves(configuration.budget.coinMoves)
-                    .setPeriodMicros(configuration.budget.periodMicros)
-                    .setEscrows(configuration.budget.escrows)
-                    .setEscrowMicros(configuration.budget.escrowMicros)
-                    .setWorkDigits(configuration.proofOfWork.digits())
-                    .build(),
-            state -> new LedgerConfiguration(
-                    new ClientId(state.getMint()),
-                    state.getSupplyCap(),
-                    state.getDenominationsList(),
-                    new Budget(
-                            state.getCoinMoves(), state.getPeriodMicros(), state.getEscrows(), state.getEscrowMicros()),
-                    new ProofOfWork(state.getWorkDigits())));
+    static final Codec<LedgerConfiguration> CODEC = RecordCodec.of(LedgerConfiguration.class);
 
     /** Without proof of work. */
     public LedgerConfiguration(ClientId mint, long supplyCap, List<Long> denominations, Budget budget) {

@@ -1,9 +1,11 @@
 package org.kingcobra.mac;
 
 import com.google.common.math.LongMath;
-import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -35,7 +37,7 @@ final class LedgerState {
     private final ReplicatedCell<Long> periodHop;
 
     /** The same for ever, read from the first command that needs it. */
-    private ByteString group = ByteString.EMPTY;
+    private Optional<Digest> group = Optional.empty();
 
     LedgerState(LedgerConfiguration configuration, StateSpace state) {
         this.configuration = configuration;
@@ -91,6 +93,16 @@ final class LedgerState {
         return serial >= 1 && serial <= coins.count();
     }
 
+    /** Nobody once the coin is retired. */
+    Optional<ClientId> owner(int serial) {
+        return coins.isRetired(serial) ? Optional.empty() : Optional.of(participants.id(coins.holder(serial)));
+    }
+
+    /** The value of existing coins. */
+    long value(List<Long> serials) {
+        return serials.stream().mapToLong(serial -> value(serial.intValue())).sum();
+    }
+
     long value(int serial) {
         return denominations[coins.denomination(serial)];
     }
@@ -127,11 +139,11 @@ final class LedgerState {
     }
 
     /** The id of the group that this ledger belongs to, as the signer of a command named it. */
-    ByteString group(Ordered command) {
+    Digest group(Ordered command) {
         if (group.isEmpty()) {
-            group = OfflineVerifier.groupOf(command).bytes();
+            group = Optional.of(OfflineVerifier.groupOf(command));
         }
-        return group;
+        return group.orElseThrow();
     }
 
     LedgerRoots roots() {

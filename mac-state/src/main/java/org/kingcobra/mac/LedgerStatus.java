@@ -87,8 +87,6 @@ public enum LedgerStatus implements Status {
     SLIP_NOT_SIGNED(150),
     /** Only the receiver whom the slip names brings it. */
     NOT_THE_RECEIVER(151),
-    /** The payer gave a coin of the slip to somebody else. The answer is the evidence against them. */
-    DOUBLE_SPEND(105),
 
     // joint transactions; the first three and the deadline are checked before any coin
     /** The terms name another group, or another ledger of this group. */

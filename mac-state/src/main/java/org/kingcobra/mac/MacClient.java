@@ -4,34 +4,42 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.mac.wire.BalanceReply;
-import org.kingcobra.mac.wire.HoldReply;
-import org.kingcobra.mac.wire.HolderReply;
-import org.kingcobra.mac.wire.HoldingsReply;
-import org.kingcobra.mac.wire.MintReply;
-import org.kingcobra.mac.wire.ReceiptsReply;
-import org.kingcobra.mac.wire.SupplyReply;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Minted;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.CoinState;
+import org.kingcobra.mac.LedgerQueries.HeldCoin;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.NextSerial;
+import org.kingcobra.mac.LedgerQueries.OutcomeOf;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.TransferReply;
 
 /**
- * One identity's access to a group's ledger. Futures complete as those of {@link Client} do; an answer of the ledger's is a value,
- * never an exception. All that pay through one {@link Client} share its {@link Purse}. Nothing that an honest program does with its
+ * One identity's access to a group's ledger. Futures complete as those of {@link Client} do; a refusal is an {@link Answer} too,
+ * and questions are reads. All that pay through one {@link Client} share its {@link Purse}. Nothing that an honest program does with its
  * coins through this class can be taken for a crime: not two devices, not a crash at any moment. A method that throws has sent nothing and
  * never will; {@link #coins} then has new handles of its coins. Safe to use from any thread.
  */
@@ -50,10 +58,7 @@ public final class MacClient {
 
     /** Issues coins, if this is the mint's identity; completes with the first of them. */
     public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver) {
-        return ask(
-                LedgerCommands.mint(denomination, count, receiver),
-                MintReply.parser(),
-                reply -> new CoinId(reply.getFirstSerial()));
+        return mint(new Mint(denomination, count, receiver));
     }
 
     /**
@@ -61,9 +66,13 @@ public final class MacClient {
      * If other coins are issued meanwhile, the answer is {@link LedgerStatus#SERIAL_ALREADY_MINTED}: call it again.
      */
     public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver, ProofOfWork work) {
-        return ask(LedgerCommands.supply(), SupplyReply.parser(), supply -> new CoinId(supply.getCoins() + 1))
-                .thenApply(next -> work.mintCommand(groupId(), next.orThrow(), denomination, count, receiver))
-                .thenCompose(command -> ask(command, MintReply.parser(), reply -> new CoinId(reply.getFirstSerial())));
+        return then(
+                client.submit(new NextSerial()),
+                next -> mint(work.mintCommand(groupId(), next, denomination, count, receiver)));
+    }
+
+    private CompletableFuture<Answer<CoinId>> mint(Mint mint) {
+        return client.submit(mint).thenApply(answer -> answer.map(Minted::first));
     }
 
     Digest groupId() {
@@ -71,44 +80,41 @@ public final class MacClient {
     }
 
     /** Handles of all free coins that the ledger says are mine, but for those in payments that have no answer yet. */
-    public CompletableFuture<List<MacCoin>> coins() {
+    public CompletableFuture<Answer<List<MacCoin>>> coins() {
         return coinsWorth(Long.MAX_VALUE);
     }
 
     /** As {@link #coins()}, but stops after the page at which they are worth at least so much. */
-    public CompletableFuture<List<MacCoin>> coinsWorth(long amount) {
+    public CompletableFuture<Answer<List<MacCoin>>> coinsWorth(long amount) {
         return coinsFrom(1, amount, new ArrayList<>());
     }
 
-    private CompletableFuture<List<MacCoin>> coinsFrom(long serial, long amount, List<MacCoin> found) {
-        return ask(LedgerCommands.holdings(id(), serial), HoldingsReply.parser(), reply -> reply)
-                .thenCompose(answer -> {
-                    HoldingsReply reply = answer.orThrow();
-                    long lacking = amount;
-                    for (int i = 0; i < reply.getCoinsCount(); i++) {
-                        CoinId coin = new CoinId(reply.getCoins(i));
-                        if (!purse.isInUse(coin)) {
-                            found.add(new MacCoin(this, coin, reply.getDenominations(i), reply.getHops(i)));
-                            lacking -= reply.getDenominations(i);
-                        }
-                    }
-                    return reply.getNextSerial() == 0 || lacking <= 0
-                            ? CompletableFuture.completedFuture(List.copyOf(found))
-                            : coinsFrom(reply.getNextSerial(), lacking, found);
-                });
+    private CompletableFuture<Answer<List<MacCoin>>> coinsFrom(long serial, long amount, List<MacCoin> found) {
+        return then(client.submit(new HoldingsOf(id(), serial)), page -> {
+            long lacking = amount;
+            for (HeldCoin coin : page.coins()) {
+                if (!purse.isInUse(coin.id())) {
+                    found.add(new MacCoin(this, coin.id(), coin.denomination(), coin.hop()));
+                    lacking -= coin.denomination();
+                }
+            }
+            return page.nextSerial() == 0 || lacking <= 0
+                    ? done(List.copyOf(found))
+                    : coinsFrom(page.nextSerial(), lacking, found);
+        });
     }
 
-    /** The handle of a coin that somebody says they sent; empty if the ledger says that it is not mine, or not free. */
-    public CompletableFuture<Optional<MacCoin>> receive(CoinId coin) {
-        return ask(LedgerCommands.holders(List.of(coin)), HolderReply.parser(), reply -> {
-                    boolean mine = reply.getHolders(0) != 0
-                            && reply.getHolderTable(reply.getHolders(0) - 1).equals(id().key())
-                            && reply.getConditions(0) == CoinCondition.FREE.code();
-                    return mine
-                            ? Optional.of(new MacCoin(this, coin, reply.getDenominations(0), reply.getHops(0)))
-                            : Optional.<MacCoin>empty();
-                })
-                .thenApply(answer -> answer.value().flatMap(found -> found));
+    /** The handle of a coin that somebody says they sent. It is refused unless the coin is mine and free. */
+    public CompletableFuture<Answer<MacCoin>> receive(CoinId id) {
+        return then(client.submit(new HoldersOf(List.of(id))), coins -> {
+            CoinState coin = coins.get(0);
+            if (!coin.holder().equals(Optional.of(id()))) {
+                return refused(LedgerStatus.NOT_THE_OWNER);
+            }
+            return coin.condition() == CoinCondition.FREE
+                    ? done(new MacCoin(this, id, coin.denomination(), coin.hop()))
+                    : refused(LedgerStatus.COIN_IN_ESCROW);
+        });
     }
 
     /** Starts to move several coins and goods receipts at once, alone or with other parties. */
@@ -120,32 +126,27 @@ public final class MacClient {
      * Executes a transaction that all its parties have signed. It is safe to repeat, by any party: the answer is also done if
      * the ledger remembers an earlier commit. A refusal concerns this attempt only. Ask for the {@link #outcome} before you pay again.
      */
-    public CompletableFuture<Answer<Answer.Done>> commit(JointTransaction transaction) {
-        return submit(LedgerCommands.commit(transaction))
-                .thenApply(reply -> reply.isDone() || reply.is(LedgerStatus.ALREADY_COMMITTED)
-                        ? Answer.done(Answer.Done.DONE)
-                        : Answer.refused(Statuses.of(reply), reply.text()));
+    public CompletableFuture<Answer<Done>> commit(JointTransaction transaction) {
+        return client.submit(new Commit(transaction))
+                .thenApply(answer -> answer.is(LedgerStatus.ALREADY_COMMITTED) ? Answer.done(Done.DONE) : answer);
     }
 
-    /** What became of a transaction, signed or not. The future fails if the terms name another ledger. */
-    public CompletableFuture<JointTransaction.Outcome> outcome(JointTransaction transaction) {
-        return submit(LedgerCommands.outcome(transaction))
-                .thenApply(reply ->
-                        JointTransaction.Outcome.valueOf(reply.orThrow().text()));
+    /** What became of a transaction, signed or not. It is refused if the terms name another ledger. */
+    public CompletableFuture<Answer<JointTransaction.Outcome>> outcome(JointTransaction transaction) {
+        return transaction.isFor(groupId())
+                ? client.submit(new OutcomeOf(transaction))
+                : refused(LedgerStatus.FOR_ANOTHER_LEDGER);
     }
 
     /** The goods receipts that this client holds, ascending by id. */
-    public CompletableFuture<List<GoodsReceipt>> receipts() {
+    public CompletableFuture<Answer<List<GoodsReceipt>>> receipts() {
         return receiptsAfter(Digest.ZERO, new ArrayList<>());
     }
 
-    private CompletableFuture<List<GoodsReceipt>> receiptsAfter(Digest after, List<GoodsReceipt> found) {
-        return submit(LedgerCommands.receipts(id(), after)).thenCompose(reply -> {
-            ReceiptsReply page = parse(ReceiptsReply.parser(), reply.orThrow().result());
-            page.getReceiptsList().forEach(receipt -> found.add(TransactionMessages.decode(receipt)));
-            return page.getMore()
-                    ? receiptsAfter(found.get(found.size() - 1).id(), found)
-                    : CompletableFuture.completedFuture(List.copyOf(found));
+    private CompletableFuture<Answer<List<GoodsReceipt>>> receiptsAfter(Digest after, List<GoodsReceipt> found) {
+        return then(client.submit(new ReceiptsOf(id(), after)), page -> {
+            found.addAll(page.receipts());
+            return page.hasMore() ? receiptsAfter(found.get(found.size() - 1).id(), found) : done(List.copyOf(found));
         });
     }
 
@@ -195,11 +196,12 @@ public final class MacClient {
      * receiver twice. Payments that were answered just before a crash are among them, since the program may not have noticed: it knows
      * them by their coins and hops, which no two payments share.
      */
-    public CompletableFuture<List<Settled>> settle() {
+    public CompletableFuture<Answer<List<Settled>>> settle() {
         return purse.settle(client, Ledger.TAG, (payment, reply) -> {
-            List<Spend> spends = LedgerCommands.spends(payment);
-            return new Settled(spends, statuses(reply, spends.size()));
-        });
+                    List<Spend> spends = LedgerCommands.spends(payment);
+                    return new Settled(spends, statuses(reply, spends.size()));
+                })
+                .thenApply(Answer::done);
     }
 
     CompletableFuture<Reply> pay(List<Spend> spends, ByteString payment) {
@@ -207,12 +209,12 @@ public final class MacClient {
     }
 
     /** Sends a command that uses coins up, and that nobody misses if its answer is lost: the coins are where the ledger says. */
-    private CompletableFuture<Reply> submit(List<Spend> spends, ByteString command) {
+    private <R> CompletableFuture<Answer<R>> submit(List<Spend> spends, Command<R> command) {
         List<CoinId> coins = spends.stream().map(Spend::coin).toList();
         purse.take(coins, command);
         boolean isSent = false;
         try {
-            CompletableFuture<Reply> reply = submit(command);
+            CompletableFuture<Answer<R>> reply = client.submit(command);
             isSent = true;
             return reply.whenComplete((done, failure) -> purse.release(coins, command));
         } finally {
@@ -222,16 +224,16 @@ public final class MacClient {
         }
     }
 
-    CompletableFuture<LedgerStatus> retire(MacCoin coin) {
+    CompletableFuture<Answer<Done>> retire(MacCoin coin) {
         List<Spend> spends = List.of(coin.take(id()));
-        return submit(spends, LedgerCommands.retire(spends)).thenApply(LedgerStatus::of);
+        return submit(spends, Retire.of(spends));
     }
 
     /** Puts coins into escrow until they are released, refunded or due; uses their handles up. */
     public CompletableFuture<Answer<EscrowId>> hold(List<MacCoin> coins, ClientId payee, long deadlineMicros) {
         checkArgument(!payee.equals(id()), "expected a payee, got the payer: coins are set aside by setAside");
         List<Spend> spends = coins.stream().map(coin -> coin.take(payee)).toList();
-        return hold(spends, deadlineMicros, reply -> EscrowDesk.id(reply.getEscrow()));
+        return submit(spends, new OpenEscrow(spends, deadlineMicros));
     }
 
     /**
@@ -241,109 +243,80 @@ public final class MacClient {
      */
     public CompletableFuture<Answer<BlankSlip>> setAside(List<MacCoin> coins, long deadlineMicros) {
         List<Spend> spends = coins.stream().map(coin -> coin.take(id())).toList();
-        return hold(
-                spends,
-                deadlineMicros,
-                reply -> new BlankSlip(
-                        new Digest(reply.getGroup()),
-                        EscrowDesk.id(reply.getEscrow()).operation(),
-                        spends,
-                        deadlineMicros));
-    }
-
-    private <T> CompletableFuture<Answer<T>> hold(
-            List<Spend> spends, long deadlineMicros, Function<HoldReply, T> value) {
-        return submit(spends, LedgerCommands.hold(spends, deadlineMicros))
-                .thenApply(reply -> answer(reply, () -> value.apply(parse(HoldReply.parser(), reply.result()))));
+        return submit(spends, new OpenEscrow(spends, deadlineMicros))
+                .thenApply(answer ->
+                        answer.map(escrow -> new BlankSlip(groupId(), escrow.operation(), spends, deadlineMicros)));
     }
 
     /**
-     * What became of a payment slip.
-     *
-     * @param evidence against the payer, if they gave a coin of the slip to somebody else
+     * Brings a payment slip that names me. Check {@link Redeemed#isPaid}: a double spend is answered with evidence, not refused.
+     * Finding an old double spend may take one more read for each 128 hops since.
      */
-    public record Redeemed(LedgerStatus status, Optional<DoubleSpend> evidence) {}
-
-    /** Brings a payment slip that names me. Finding an old double spend may take one more command for each 128 hops since. */
-    public CompletableFuture<Redeemed> redeem(PaymentSlip slip) {
-        return new Redemption(this, slip).run().thenApply(reply -> {
-            LedgerStatus status = LedgerStatus.of(reply);
-            return new Redeemed(
-                    status,
-                    status == LedgerStatus.DOUBLE_SPEND
-                            ? Optional.of(decoded(DoubleSpend.decode(reply.result())))
-                            : Optional.empty());
-        });
+    public CompletableFuture<Answer<Redeemed>> redeem(PaymentSlip slip) {
+        return new Redemption(client, slip).run();
     }
 
     /** Lets an escrow of mine go to its payee. */
-    public CompletableFuture<LedgerStatus> release(EscrowId escrow) {
-        return status(LedgerCommands.release(escrow));
+    public CompletableFuture<Answer<Done>> release(EscrowId escrow) {
+        return client.submit(new Money.Release(escrow));
     }
 
     /** Sends an escrow for me back to its payer. */
-    public CompletableFuture<LedgerStatus> refund(EscrowId escrow) {
-        return status(LedgerCommands.refund(escrow));
+    public CompletableFuture<Answer<Done>> refund(EscrowId escrow) {
+        return client.submit(new Money.Refund(escrow));
     }
 
-    /** Asks the reaper to harvest now. */
-    public CompletableFuture<LedgerStatus> reap() {
-        return status(LedgerCommands.reap());
+    /** Asks the reaper to harvest now, and answers with the number of coins. */
+    public CompletableFuture<Answer<Integer>> reap() {
+        return client.submit(new Reap());
     }
 
     /** What a participant can spend. */
-    public CompletableFuture<Long> balance(ClientId participant) {
-        return ask(LedgerCommands.balances(List.of(participant)), BalanceReply.parser(), reply -> reply.getBalances(0))
-                .thenApply(Answer::orThrow);
+    public CompletableFuture<Answer<Long>> balance(ClientId participant) {
+        return client.submit(new BalancesOf(List.of(participant)))
+                .thenApply(answer -> answer.map(balances -> balances.get(0).value()));
     }
 
-    public CompletableFuture<Supply> supply() {
-        return ask(
-                        LedgerCommands.supply(),
-                        SupplyReply.parser(),
-                        reply -> new Supply(
-                                reply.getCap(),
-                                reply.getMinted(),
-                                reply.getHeld(),
-                                reply.getEscrowed(),
-                                reply.getRetired(),
-                                reply.getReaped()))
-                .thenApply(Answer::orThrow);
+    public CompletableFuture<Answer<Supply>> supply() {
+        return client.submit(new TotalSupply());
     }
 
     /** A coin's newest {@link Trail#HOPS_MAX} holders with their proofs; {@code fromHop} 0, or where a part before ended. */
     public CompletableFuture<Answer<Trail>> trail(CoinId coin, long fromHop) {
-        return submit(LedgerCommands.trail(coin, fromHop))
-                .thenApply(reply -> answer(reply, () -> decoded(Trail.decode(reply.result()))));
+        return client.submit(new TrailOf(coin, fromHop));
     }
 
     /** As {@link #trail}, to be shown to a verifier that trusts the root of the ledger's state and nobody's word. */
     public CompletableFuture<Answer<TrailProof>> trailProof(CoinId coin, long fromHop) {
-        return submit(LedgerCommands.trailProof(coin, fromHop))
-                .thenApply(reply -> answer(reply, () -> decoded(TrailProof.decode(reply.result()))));
+        return client.submit(new ProveTrail(coin, fromHop))
+                .thenApply(answer -> answer.map(bytes -> Encodings.trusted(TrailProof.decode(bytes))));
     }
 
     /** Streams all hops that the ledger has now, by reads. Unlike the other methods, it blocks. */
     public HopReader hops() {
-        return new HopReader(query -> client.read(Ledger.TAG, query));
+        return new HopReader(query -> client.read(NamedRequest.TAG, query));
     }
 
-    CompletableFuture<Reply> submit(ByteString command) {
-        return client.submit(Ledger.TAG, command);
+    /** Takes the next step unless the first one was refused. */
+    private static <T, U> CompletableFuture<Answer<U>> then(
+            CompletableFuture<Answer<T>> first, Function<T, CompletableFuture<Answer<U>>> next) {
+        return first.thenCompose(answer -> answer.value()
+                .map(next)
+                .orElseGet(() ->
+                        CompletableFuture.completedFuture(Answer.refused(answer.status(), answer.explanation()))));
     }
 
-    private CompletableFuture<LedgerStatus> status(ByteString command) {
-        return submit(command).thenApply(reply -> LedgerStatus.of(reply));
+    private static <T> CompletableFuture<Answer<T>> done(T value) {
+        return CompletableFuture.completedFuture(Answer.done(value));
     }
 
-    private <M extends MessageLite, T> CompletableFuture<Answer<T>> ask(
-            ByteString command, Parser<M> parser, Function<M, T> value) {
-        return submit(command).thenApply(reply -> answer(reply, () -> value.apply(parse(parser, reply.result()))));
+    private static <T> CompletableFuture<Answer<T>> refused(LedgerStatus status) {
+        return CompletableFuture.completedFuture(Answer.refused(status, ""));
     }
 
     static long againMicros(Reply reply) {
         boolean isTold = reply.isDone() || LedgerStatus.of(reply) == LedgerStatus.COIN_MOVED_TOO_OFTEN;
-        return isTold ? parse(TransferReply.parser(), reply.result()).getAgainMicros() : 0;
+        return isTold ? parse(reply).getAgainMicros() : 0;
     }
 
     static List<LedgerStatus> statuses(Reply reply, int count) {
@@ -351,32 +324,15 @@ public final class MacClient {
         if (!whole.isDone() || reply.result().isEmpty()) {
             return Collections.nCopies(count, whole);
         }
-        return parse(TransferReply.parser(), reply.result()).getStatusesList().stream()
-                .map(LedgerStatus::of)
-                .toList();
+        return parse(reply).getStatusesList().stream().map(LedgerStatus::of).toList();
     }
 
-    private static <M extends MessageLite> M parse(Parser<M> parser, ByteString result) {
+    private static TransferReply parse(Reply reply) {
         try {
-            return parser.parseFrom(result);
+            return TransferReply.parseFrom(reply.result());
         } catch (InvalidProtocolBufferException e) {
             // f+1 replicas agreed on it: the client and the group are not of one version
             throw new IllegalStateException("expected a reply of the ledger", e);
         }
-    }
-
-    private static <T> T decoded(Decoded<T> decoded) {
-        return decoded.match(value -> value, reason -> {
-            throw new IllegalStateException(reason);
-        });
-    }
-
-    private static <T> Answer<T> answer(Reply reply, Supplier<T> value) {
-        LedgerStatus status = LedgerStatus.of(reply);
-        String cause = status == LedgerStatus.REFUSED_ELSEWHERE ? reply.statusName() + " " : "";
-        return new Answer<>(
-                status,
-                status.isDone() ? Optional.of(value.get()) : Optional.empty(),
-                status.isDone() ? "" : (cause + reply.text()).strip());
     }
 }

@@ -2,6 +2,8 @@ package org.kingcobra.mac;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -46,7 +48,7 @@ public final class MacCoin {
     }
 
     /** Gives up the coin for good and uses the handle up. */
-    public CompletableFuture<LedgerStatus> retire() {
+    public CompletableFuture<Answer<Done>> retire() {
         return purse.retire(this);
     }
 

@@ -3,14 +3,14 @@ package org.kingcobra.mac;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.HopHistory;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.wire.Mint;
-import org.kingcobra.mac.wire.MintReply;
 
 /** New coins, by the mint alone, with consecutive serial numbers: none is ever given twice. */
 final class Minting {
@@ -23,50 +23,42 @@ final class Minting {
         this.state = state;
     }
 
-    Reply mint(Mint mint, Ordered command) {
-        LedgerStatus status = check(mint, command.client());
-        if (!status.isDone()) {
-            return Reply.refused(status);
-        }
+    Minted mint(Mint mint, Invocation call) {
+        Ordered command = call.ordered();
+        check(mint, call.client()).orRefuse();
         int first = state.coins.count() + 1;
         ProofOfWork work = state.configuration.proofOfWork();
-        if (work.digits() > 0 && !work.isProved(mint, new Digest(state.group(command)), first, state.work)) {
-            return Reply.refused(
+        if (work.digits() > 0 && !work.isProved(mint, state.group(command), first, state.work)) {
+            throw new RefusedException(
                     LedgerStatus.WORK_NOT_PROVED,
                     "expected proof of work of " + work.digits() + " digits for each coin");
         }
-        int denomination = state.configuration.denominations().indexOf(mint.getDenomination());
-        int holder = state.participants.register(new ClientId(mint.getReceiver()));
+        int denomination = state.configuration.denominations().indexOf(mint.denomination());
+        int holder = state.participants.register(mint.receiver());
         HopHistory.Stamp stamp = new HopHistory.Stamp(command.sequence(), command.index());
         HopHistory.Link link = new HopHistory.Link(0, 0, HopKind.MINTED);
-        for (int i = 0; i < mint.getCount(); i++) {
+        for (int i = 0; i < mint.count(); i++) {
             long hop = state.hops.append(first + i, holder, stamp, i, link);
             state.coins.mint(denomination, holder, hop);
         }
-        long value = mint.getDenomination() * mint.getCount();
+        long value = mint.denomination() * mint.count();
         state.books.mint(value);
         state.books.credit(holder, value);
-        return Reply.done(MintReply.newBuilder()
-                .setFirstSerial(first)
-                .setCount(mint.getCount())
-                .build()
-                .toByteString());
+        return new Minted(new CoinId(first), mint.count());
     }
 
     private LedgerStatus check(Mint mint, ClientId signer) {
         if (!signer.equals(state.configuration.mint())) {
             return LedgerStatus.NOT_THE_MINT;
         }
-        if (mint.getCount() < 1 || mint.getCount() > COINS_MAX) {
+        if (mint.count() < 1 || mint.count() > COINS_MAX) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
         }
-        if (!state.configuration.denominations().contains(mint.getDenomination())) {
+        if (!state.configuration.denominations().contains(mint.denomination())) {
             return LedgerStatus.DENOMINATION_UNKNOWN;
         }
-        if (mint.getFirstSerial() != 0 && mint.getFirstSerial() != state.coins.count() + 1L) {
-            return state.exists(mint.getFirstSerial())
-                    ? LedgerStatus.SERIAL_ALREADY_MINTED
-                    : LedgerStatus.SERIAL_NOT_NEXT;
+        if (mint.firstSerial() != 0 && mint.firstSerial() != state.coins.count() + 1L) {
+            return state.exists(mint.firstSerial()) ? LedgerStatus.SERIAL_ALREADY_MINTED : LedgerStatus.SERIAL_NOT_NEXT;
         }
         return checkRoom(mint);
     }
@@ -75,11 +67,11 @@ final class Minting {
         Supply supply = state.books.supply();
         long room = supply.cap() - (supply.minted() - supply.retired());
         // divided, for a product could overflow
-        if (mint.getCount() > room / mint.getDenomination()
-                || mint.getCount() > (Long.MAX_VALUE - supply.minted()) / mint.getDenomination()) {
+        if (mint.count() > room / mint.denomination()
+                || mint.count() > (Long.MAX_VALUE - supply.minted()) / mint.denomination()) {
             return LedgerStatus.SUPPLY_CAP_EXCEEDED;
         }
-        boolean fits = mint.getCount() <= Math.min(Coins.COINS_MAX - state.coins.count(), state.hops.room())
+        boolean fits = mint.count() <= Math.min(Coins.COINS_MAX - state.coins.count(), state.hops.room())
                 && !state.participants.isFull();
         return fits ? LedgerStatus.DONE : LedgerStatus.LEDGER_FULL;
     }

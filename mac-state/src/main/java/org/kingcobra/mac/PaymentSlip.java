@@ -104,10 +104,6 @@ public final class PaymentSlip {
         return signed.toByteString();
     }
 
-    SignedSlip toMessage() {
-        return signed;
-    }
-
     /** Total: the slip that the bytes are, or why they are none. Says nothing of its signature. */
     public static Decoded<PaymentSlip> decode(ByteString bytes) {
         try {

@@ -9,8 +9,7 @@ import java.security.MessageDigest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.WorkMeter;
-import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.Mint;
+import org.kingcobra.mac.LedgerCommands.Mint;
 
 /**
  * An optional mint policy: each new coin needs a nonce whose SHA-256 digest begins with so many hexadecimal digits {@code f}.
@@ -54,31 +53,23 @@ public record ProofOfWork(int digits) {
      *
      * @param first must be the ledger's next serial number when the command executes
      */
-    public ByteString mintCommand(Digest group, CoinId first, long denomination, int count, ClientId receiver) {
+    public Mint mintCommand(Digest group, CoinId first, long denomination, int count, ClientId receiver) {
         checkArgument(count >= 1 && count <= COINS_MAX, "expected 1 to %s coins, got %s", COINS_MAX, count);
         ByteBuffer nonces = ByteBuffer.allocate(count * Long.BYTES);
         for (int i = 0; i < count; i++) {
             nonces.putLong(solve(group, new CoinId(first.serial() + i), denomination));
         }
-        return LedgerCommand.newBuilder()
-                .setMint(Mint.newBuilder()
-                        .setDenomination(denomination)
-                        .setCount(count)
-                        .setReceiver(receiver.key())
-                        .setFirstSerial(first.serial())
-                        .setNonces(ByteString.copyFrom(nonces.flip())))
-                .build()
-                .toByteString();
+        return new Mint(denomination, count, receiver, first.serial(), ByteString.copyFrom(nonces.flip()));
     }
 
     boolean isProved(Mint mint, Digest group, long firstSerial, WorkMeter work) {
-        if (mint.getCount() > COINS_MAX || mint.getNonces().size() != mint.getCount() * Long.BYTES) {
+        if (mint.count() > COINS_MAX || mint.nonces().size() != mint.count() * Long.BYTES) {
             return false;
         }
-        work.spend((long) NONCE_STEPS * mint.getCount());
-        ByteBuffer nonces = mint.getNonces().asReadOnlyByteBuffer();
-        for (int i = 0; i < mint.getCount(); i++) {
-            if (new Puzzle(group, firstSerial + i, mint.getDenomination()).digits(nonces.getLong()) < digits) {
+        work.spend((long) NONCE_STEPS * mint.count());
+        ByteBuffer nonces = mint.nonces().asReadOnlyByteBuffer();
+        for (int i = 0; i < mint.count(); i++) {
+            if (new Puzzle(group, firstSerial + i, mint.denomination()).digits(nonces.getLong()) < digits) {
                 return false;
             }
         }

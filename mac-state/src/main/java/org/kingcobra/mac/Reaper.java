@@ -1,12 +1,15 @@
 package org.kingcobra.mac;
 
 import com.google.common.math.LongMath;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.IntColumn;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.LedgerCommands.CoinAt;
+import org.kingcobra.mac.LedgerCommands.Retire;
 
 /** Harvests coins whose reference count is 0, in the order in which they were retired, a bounded number at a time. */
 final class Reaper {
@@ -16,14 +19,16 @@ final class Reaper {
     static final long INTERVAL_MICROS = 10_000_000;
 
     private final LedgerState state;
+    private final TransferRule rule;
     /** Every serial number ever retired: 4 bytes each, for ever. */
     private final IntColumn retired;
 
     private final ReplicatedCell<Long> reaped;
     private final ReplicatedCell<Long> nextRunMicros;
 
-    Reaper(LedgerState state, StateSpace space) {
+    Reaper(LedgerState state, TransferRule rule, StateSpace space) {
         this.state = state;
+        this.rule = rule;
         retired = space.ints("coins.retired");
         reaped = space.cell("coins.reaped", Codec.LONG, 0L);
         nextRunMicros = space.cell("reaper.next", Codec.LONG, 0L);
@@ -33,6 +38,25 @@ final class Reaper {
     void retire(int coin) {
         state.coins.retire(coin);
         retired.add(coin);
+    }
+
+    /** A holder gives coins up for good, all or none. */
+    Done retire(Retire retire, Invocation call) {
+        int signer = state.participants.number(call.client());
+        long value = 0;
+        for (CoinAt coin : retire.coins()) {
+            // to the signer: giving a coin up is no spend to anybody
+            LedgerStatus status = rule.check(signer, coin.serial(), coin.hop(), signer);
+            boolean mayNotMove = status == LedgerStatus.COIN_WORN_OUT || status == LedgerStatus.COIN_MOVED_TOO_OFTEN;
+            if (!status.isDone() && !mayNotMove) {
+                throw new RefusedException(status, "coin " + coin.serial());
+            }
+            retire((int) coin.serial());
+            value += state.value((int) coin.serial());
+        }
+        state.books.debit(signer, value);
+        state.books.retire(value);
+        return Done.DONE;
     }
 
     /** Returns how many coins were harvested. */
@@ -62,40 +86,5 @@ final class Reaper {
     /** Coins that wait to be harvested. */
     long waiting() {
         return retired.size() - reaped.get();
-    }
-
-    /** Holders give coins up for good: reference count 1 to 0. All coins of a command or none. */
-    static final class Retiring {
-        private final LedgerState state;
-        private final TransferRule rule;
-        private final SpendColumns columns;
-        private final Reaper reaper;
-
-        Retiring(LedgerState state, TransferRule rule, SpendColumns columns, Reaper reaper) {
-            this.state = state;
-            this.rule = rule;
-            this.columns = columns;
-            this.reaper = reaper;
-        }
-
-        Reply retire(Ordered command) {
-            int signer = state.participants.number(command.client());
-            long value = 0;
-            for (int i = 0; i < columns.count(); i++) {
-                // to the signer: giving a coin up is no spend to anybody
-                LedgerStatus status = rule.check(signer, columns.coin(i), columns.hop(i), signer);
-                boolean mayNotMove =
-                        status == LedgerStatus.COIN_WORN_OUT || status == LedgerStatus.COIN_MOVED_TOO_OFTEN;
-                if (!status.isDone() && !mayNotMove) {
-                    return Reply.refused(status, "coin " + columns.coin(i));
-                }
-                int coin = (int) columns.coin(i);
-                reaper.retire(coin);
-                value += state.value(coin);
-            }
-            state.books.debit(signer, value);
-            state.books.retire(value);
-            return Reply.DONE;
-        }
     }
 }

@@ -1,7 +1,6 @@
 package org.kingcobra.mac;
 
 import java.util.List;
-import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.ledger.Participants;
 
@@ -42,17 +41,6 @@ final class Receivers {
             numbers[place] = participants.number(columns.table().get(place));
         }
         return numbers[place];
-    }
-
-    /** Who the receiver is; empty if the command names nobody. */
-    Optional<ClientId> id(int i) {
-        int receiver = columns.receiver(i);
-        if (!columns.table().isEmpty()) {
-            return receiver < columns.table().size()
-                    ? Optional.of(columns.table().get(receiver))
-                    : Optional.empty();
-        }
-        return number(i) == TransferRule.NOBODY ? Optional.empty() : Optional.of(participants.id(receiver));
     }
 
     /** Gives the newcomer a number. */

@@ -3,8 +3,11 @@ package org.kingcobra.mac;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.ledger.Hop;
 
 /**
@@ -12,28 +15,28 @@ import org.kingcobra.mac.ledger.Hop;
  * read. The receiver then follows the trails page by page, and names the hop to the ledger.
  */
 final class Redemption {
-    private final MacClient client;
+    private final Client client;
     private final PaymentSlip slip;
 
-    Redemption(MacClient client, PaymentSlip slip) {
+    Redemption(Client client, PaymentSlip slip) {
         this.client = client;
         this.slip = slip;
     }
 
-    CompletableFuture<Reply> run() {
-        return client.submit(LedgerCommands.redeem(slip))
+    CompletableFuture<Answer<Redeemed>> run() {
+        return client.submit(new Redeem(slip))
                 .thenCompose(reply -> nextCoin(reply, slip.spends().iterator()));
     }
 
-    private CompletableFuture<Reply> nextCoin(Reply last, Iterator<Spend> rest) {
+    private CompletableFuture<Answer<Redeemed>> nextCoin(Answer<Redeemed> last, Iterator<Spend> rest) {
         return last.is(HostStatus.TOO_MUCH_WORK) && rest.hasNext()
                 ? follow(rest.next(), 0, last).thenCompose(reply -> nextCoin(reply, rest))
                 : CompletableFuture.completedFuture(last);
     }
 
     /** Answers with the refusal unless the coin went to somebody else. */
-    private CompletableFuture<Reply> follow(Spend spend, long fromHop, Reply refusal) {
-        return client.trail(spend.coin(), fromHop).thenCompose(answer -> {
+    private CompletableFuture<Answer<Redeemed>> follow(Spend spend, long fromHop, Answer<Redeemed> refusal) {
+        return client.submit(new TrailOf(spend.coin(), fromHop)).thenCompose(answer -> {
             Optional<Trail.Step> oldestSince = answer.value().stream()
                     .flatMap(trail -> trail.steps().stream())
                     .filter(step -> step.facts().position() > spend.hop())
@@ -47,7 +50,7 @@ final class Redemption {
             }
             return oldestSince.get().holder().equals(slip.receiver())
                     ? CompletableFuture.completedFuture(refusal)
-                    : client.submit(LedgerCommands.redeem(slip, hop.number()));
+                    : client.submit(new Redeem(slip.encode(), hop.number()));
         });
     }
 }

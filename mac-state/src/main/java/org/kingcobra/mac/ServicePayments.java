@@ -1,12 +1,9 @@
 package org.kingcobra.mac;
 
 import com.google.common.math.LongMath;
-import com.google.common.primitives.ImmutableLongArray;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
@@ -14,7 +11,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** Handles the commands of {@link Money}. */
+/** Handles the payments and holds of {@link Money}. */
 final class ServicePayments {
     private final LedgerState state;
     private final EscrowDesk escrowDesk;
@@ -31,20 +28,20 @@ final class ServicePayments {
         if (pay.amount() == 0) {
             return List.of();
         }
-        ImmutableLongArray coins = choose(pay.payee(), pay.amount(), call);
+        List<Long> coins = choose(pay.payee(), pay.amount(), call);
         escrowDesk
                 .pay(payer(call), pay.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
-        return coins.stream().mapToObj(CoinId::new).toList();
+        return coins.stream().map(CoinId::new).toList();
     }
 
     long pay(Money.PayCoins pay, Invocation call) {
         requireService(call);
-        ImmutableLongArray coins = EscrowDesk.serials(pay.coins());
+        List<Long> coins = EscrowDesk.serials(pay.coins());
         escrowDesk
                 .pay(payer(call), pay.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
-        return value(coins);
+        return state.value(coins);
     }
 
     Money.Held hold(Money.Hold hold, Invocation call) {
@@ -57,36 +54,13 @@ final class ServicePayments {
         return hold(hold.payee(), EscrowDesk.serials(hold.coins()), hold.timeout(), call);
     }
 
-    private Money.Held hold(ClientId payee, ImmutableLongArray coins, Duration timeout, Invocation call) {
+    private Money.Held hold(ClientId payee, List<Long> coins, Duration timeout, Invocation call) {
         long deadlineMicros = LongMath.saturatedAdd(call.nowMicros(), TimeUnit.MICROSECONDS.convert(timeout));
         call.require(deadlineMicros > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         EscrowId id = new EscrowId(call.caller().orElseThrow(), Codec.LONG.encode(call.nextId()));
-        Escrow escrow =
-                new Escrow(payer(call), payee, coins, deadlineMicros, ImmutableLongArray.of(), /* isManaged= */ true);
-        escrowDesk.hold(id, escrow).orRefuse();
-        return new Money.Held(id, value(coins));
-    }
-
-    Done release(Money.Release release, Invocation call) {
-        LedgerStatus status = isIssuer(release.escrow(), call)
-                ? escrowDesk.release(release.escrow(), call.ordered())
-                : LedgerStatus.of(escrowDesk.release(release.escrow(), call.ordered(), call.context()));
-        status.orRefuse();
-        return Done.DONE;
-    }
-
-    Done refund(Money.Refund refund, Invocation call) {
-        if (isIssuer(refund.escrow(), call)) {
-            escrowDesk.refund(refund.escrow());
-        } else {
-            LedgerStatus.of(escrowDesk.refund(refund.escrow(), call.ordered(), call.context()))
-                    .orRefuse();
-        }
-        return Done.DONE;
-    }
-
-    private static boolean isIssuer(EscrowId escrow, Invocation call) {
-        return call.caller().equals(OptionalInt.of(escrow.issuer()));
+        Escrow escrow = new Escrow(payer(call), payee, coins, deadlineMicros, List.of(), /* isManaged= */ true);
+        escrowDesk.require(escrowDesk.hold(id, escrow), escrow);
+        return new Money.Held(id, state.value(coins));
     }
 
     /** A client's own payments name coin and hop, so its {@link Purse} can repeat them, and they make no change. */
@@ -97,16 +71,12 @@ final class ServicePayments {
                 "expected a call from a service's handler: a client pays through MacClient");
     }
 
-    private ImmutableLongArray choose(ClientId payee, long amount, Invocation call) {
+    private List<Long> choose(ClientId payee, long amount, Invocation call) {
         Stamp stamp = new Stamp(call.ordered().sequence(), call.ordered().index());
         return selection.exactly(payer(call), amount, state.participants.number(payee) == 0, stamp);
     }
 
     private int payer(Invocation call) {
         return state.participants.number(call.client());
-    }
-
-    private long value(ImmutableLongArray coins) {
-        return coins.stream().map(coin -> state.value((int) coin)).sum();
     }
 }

@@ -7,10 +7,11 @@ import java.util.function.LongPredicate;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
@@ -42,23 +43,16 @@ final class SlipDesk {
         this.signatures = signatures;
     }
 
-    /** @param spentHop the hop that the receiver believes to be a double spend, or 0 */
-    Reply redeem(PaymentSlip slip, long spentHop, Ordered command, Context context) {
+    Redeemed redeem(Redeem redeem, Invocation call) {
         state.work.spend(SIGNATURE_STEPS);
-        if (!slip.isSigned(new Digest(state.group(command)), signatures)) {
-            return Reply.refused(LedgerStatus.SLIP_NOT_SIGNED);
-        }
-        if (!slip.receiver().equals(command.client())) {
-            return Reply.refused(LedgerStatus.NOT_THE_RECEIVER);
-        }
-        if (slip.deadlineMicros() <= command.agreedTimeMicros()) {
-            return Reply.refused(LedgerStatus.DEADLINE_PASSED);
-        }
-        if (!state.hasRoom(slip.spends().size(), slip.receiver())) {
-            return Reply.refused(LedgerStatus.LEDGER_FULL);
-        }
-        if (movesAPromisedCoin(slip, spentHop) && givenAway(slip).test(spentHop)) {
-            return Reply.ended(LedgerStatus.DOUBLE_SPEND, evidence(slip, spentHop, context));
+        PaymentSlip slip = Encodings.orRefuse(PaymentSlip.decode(redeem.slip()), "expected a payment slip");
+        Ordered command = call.ordered();
+        call.require(slip.isSigned(state.group(command), signatures), LedgerStatus.SLIP_NOT_SIGNED);
+        call.require(slip.receiver().equals(call.client()), LedgerStatus.NOT_THE_RECEIVER);
+        call.require(slip.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
+        call.require(state.hasRoom(slip.spends().size(), slip.receiver()), LedgerStatus.LEDGER_FULL);
+        if (movesAPromisedCoin(slip, redeem.spentHop()) && givenAway(slip).test(redeem.spentHop())) {
+            return new Redeemed.DoubleSpent(evidence(slip, redeem.spentHop(), call.context()));
         }
         int mark = state.mark();
         if (slip.escrow() > 0) {
@@ -69,12 +63,11 @@ final class SlipDesk {
         }
         LedgerStatus status = move(slip, new Stamp(command.sequence(), command.index()));
         if (status.isDone()) {
-            return Reply.DONE;
+            return new Redeemed.Paid();
         }
         state.undoTo(mark);
-        return accusation(slip, context)
-                .map(evidence -> Reply.ended(LedgerStatus.DOUBLE_SPEND, evidence))
-                .orElse(Reply.refused(status));
+        return new Redeemed.DoubleSpent(
+                accusation(slip, call.context()).orElseThrow(() -> new RefusedException(status)));
     }
 
     private LedgerStatus move(PaymentSlip slip, Stamp stamp) {

@@ -13,40 +13,25 @@ import java.util.Arrays;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Framed.MalformedCommandException;
-import org.kingcobra.mac.wire.Hold;
-import org.kingcobra.mac.wire.Retire;
 import org.kingcobra.mac.wire.Transfer;
 
 /**
- * The columns of a command on coins, read from the wire without an object per coin. The arrays are used again for the next command
+ * The columns of a transfer, read from the wire without an object per coin. The arrays are used again for the next command
  * and are longer than the columns.
  */
 final class SpendColumns {
     /** Coins that one command may name. */
     static final int COINS_MAX = 65_536;
 
-    /** Which fields a command has beside coins and hops. */
-    enum Shape {
-        /** {@link Transfer}: one receiver for all coins, or one each. */
-        RECEIVERS,
-        /** {@link Hold}: one payee and a deadline. */
-        PAYEE_AND_DEADLINE,
-        /** {@link Retire}. */
-        NOTHING_ELSE
-    }
-
     private static final int COINS = tag(Transfer.COINS_FIELD_NUMBER);
     private static final int HOPS = tag(Transfer.HOPS_FIELD_NUMBER);
     private static final int RECEIVERS = tag(Transfer.RECEIVERS_FIELD_NUMBER);
     private static final int TABLE = tag(Transfer.RECEIVER_TABLE_FIELD_NUMBER);
-    private static final int DEADLINE = Hold.DEADLINE_MICROS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
 
     private final Column coins = new Column("coins");
     private final Column hops = new Column("hops");
     private final Column receivers = new Column("receivers");
     private final List<ClientId> table = new ArrayList<>();
-
-    private long deadlineMicros;
 
     /** The command at hand. Columns are decoded from here, a word at a time. */
     private byte[] bytes = {};
@@ -75,16 +60,12 @@ final class SpendColumns {
         return table;
     }
 
-    long deadlineMicros() {
-        return deadlineMicros;
-    }
-
     /**
      * Reads the columns of a command.
      *
      * @throws InvalidProtocolBufferException if the bytes are no such columns
      */
-    void read(ByteString message, Shape shape) throws InvalidProtocolBufferException {
+    void read(ByteString message) throws InvalidProtocolBufferException {
         clear();
         if (bytes.length < message.size()) {
             bytes = new byte[message.size() + message.size() / 4];
@@ -102,19 +83,7 @@ final class SpendColumns {
         }
         expect(count() > 0, "at least one coin");
         expect(hops.size == count(), "as many hops as coins");
-        expectShape(shape);
-    }
-
-    private void expectShape(Shape shape) throws InvalidProtocolBufferException {
-        switch (shape) {
-            case RECEIVERS ->
-                expect(
-                        (receivers.size == 1 || receivers.size == count()) && deadlineMicros == 0,
-                        "one receiver, or as many as coins, and no deadline");
-            case PAYEE_AND_DEADLINE -> expect(receivers.size == 1, "one payee");
-            case NOTHING_ELSE ->
-                expect(receivers.size == 0 && table.isEmpty() && deadlineMicros == 0, "no receivers and no deadline");
-        }
+        expect(receivers.size == 1 || receivers.size == count(), "one receiver, or as many as coins");
     }
 
     private void clear() {
@@ -122,7 +91,6 @@ final class SpendColumns {
         hops.size = 0;
         receivers.size = 0;
         table.clear();
-        deadlineMicros = 0;
     }
 
     private void readField(int tag, CodedInputStream in) throws IOException {
@@ -138,8 +106,7 @@ final class SpendColumns {
             expect(table.size() < COINS_MAX, "at most " + COINS_MAX + " receivers");
             table.add(new ClientId(key));
         } else {
-            expect(tag == DEADLINE, "packed columns of coins, hops and receivers");
-            deadlineMicros = in.readUInt64();
+            throw new MalformedCommandException("packed columns of coins, hops and receivers");
         }
     }
 

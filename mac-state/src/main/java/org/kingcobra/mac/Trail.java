@@ -1,16 +1,14 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.ledger.Participants;
 import org.kingcobra.mac.ledger.RecordProof;
-import org.kingcobra.mac.wire.TrailReply;
 
 /**
  * A coin's holders, newest first: the money trail. Each step has its proof, so that none can be altered, and leads to the one
@@ -36,6 +34,11 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
      * @param receiver their participant record
      */
     public record Step(RecordProof hop, RecordProof receiver) {
+        public Step {
+            Hop.of(hop); // These throw for bytes that are no hop or no participant.
+            Participants.id(receiver);
+        }
+
         public Hop facts() {
             return Hop.of(hop);
         }
@@ -89,49 +92,13 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
         return expected == next ? "" : "expected hop " + expected + " to follow, got " + next;
     }
 
-    ByteString encode() {
-        return toMessage().toByteString();
-    }
-
-    TrailReply toMessage() {
-        TrailReply.Builder reply = TrailReply.newBuilder()
-                .setHopsRoot(roots.hops().bytes())
-                .setParticipantsRoot(roots.participants().bytes())
-                .setNextHop(nextHop);
-        steps.forEach(
-                step -> reply.addHops(ProofMessages.encode(step.hop)).addHolders(ProofMessages.encode(step.receiver)));
-        return reply.build();
+    /** To be verified elsewhere. */
+    public ByteString encode() {
+        return RecordCodec.of(Trail.class).encode(this);
     }
 
     /** Total: the trail that the bytes are, or why they are none. */
     public static Decoded<Trail> decode(ByteString bytes) {
-        try {
-            return of(TrailReply.parseFrom(bytes));
-        } catch (InvalidProtocolBufferException e) {
-            return Decoded.invalid("expected a trail: " + e.getMessage());
-        }
-    }
-
-    static Decoded<Trail> of(TrailReply reply) {
-        try {
-            if (reply.getHopsCount() != reply.getHoldersCount()) {
-                return Decoded.invalid("expected a holder for each hop");
-            }
-            List<Step> steps = java.util.stream.IntStream.range(0, reply.getHopsCount())
-                    .mapToObj(i -> step(reply, i))
-                    .toList();
-            LedgerRoots roots =
-                    new LedgerRoots(new Digest(reply.getHopsRoot()), new Digest(reply.getParticipantsRoot()));
-            return Decoded.valid(new Trail(roots, steps, reply.getNextHop()));
-        } catch (IllegalArgumentException e) {
-            return Decoded.invalid("expected a trail: " + e.getMessage());
-        }
-    }
-
-    private static Step step(TrailReply reply, int i) {
-        Step step = new Step(ProofMessages.decode(reply.getHops(i)), ProofMessages.decode(reply.getHolders(i)));
-        step.facts(); // throws for bytes that are no hop
-        step.holder(); // or no participant
-        return step;
+        return Encodings.decode(Trail.class, bytes);
     }
 }

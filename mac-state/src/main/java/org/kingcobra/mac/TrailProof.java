@@ -1,13 +1,12 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.SpaceRoots;
-import org.kingcobra.mac.wire.TrailProofReply;
 
 /**
  * A coin's trail for a verifier that trusts the root of the ledger's state and nothing else: what replicas name for the ledger and a
@@ -27,22 +26,19 @@ public record TrailProof(Trail trail, SpaceRoots opening) {
                 : "expected the state of a ledger, with its hops and participants";
     }
 
-    ByteString encode() {
-        return TrailProofReply.newBuilder()
-                .setTrail(trail.toMessage())
-                .setOpening(SpaceRoots.CODEC.encode(opening))
-                .build()
-                .toByteString();
+    private record EncodedProof(Trail trail, ByteString opening) {}
+
+    /** To be verified elsewhere. */
+    public ByteString encode() {
+        return RecordCodec.of(EncodedProof.class).encode(new EncodedProof(trail, SpaceRoots.CODEC.encode(opening)));
     }
 
     /** Total: the proof that the bytes are, or why they are none. */
     public static Decoded<TrailProof> decode(ByteString bytes) {
         try {
-            TrailProofReply reply = TrailProofReply.parseFrom(bytes);
-            SpaceRoots opening = SpaceRoots.CODEC.decode(reply.getOpening());
-            return Trail.of(reply.getTrail())
-                    .match(trail -> Decoded.valid(new TrailProof(trail, opening)), Decoded::invalid);
-        } catch (InvalidProtocolBufferException | MalformedStateException e) {
+            EncodedProof proof = RecordCodec.of(EncodedProof.class).decodeRequest(bytes, RecordCodec.NEWEST);
+            return Decoded.valid(new TrailProof(proof.trail, SpaceRoots.CODEC.decode(proof.opening)));
+        } catch (MalformedStateException e) {
             return Decoded.invalid("expected a trail with its opening: " + e.getMessage());
         }
     }

@@ -1,25 +1,26 @@
 package org.kingcobra.mac;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.Context;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.JointTransaction.Payment;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerQueries.OutcomeOf;
 import org.kingcobra.mac.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.ReceiptsQuery;
 
 /**
  * Executes joint transactions. A refusal undoes the whole command, so all parts take effect or none does.
@@ -44,70 +45,62 @@ final class TransactionDesk {
     private final LedgerState state;
     private final TransferRule rule;
     private final ReceiptBook receipts;
-    private final String mountName;
 
     /** The deadlines of the newest committed transactions, as many as there are places for escrows. */
-    private final ReplicatedMap<Digest, Long> recent;
+    private final ServiceMap<Digest, Long> recent;
 
-    private final ReplicatedMap<Long, Digest> recentInOrder;
+    private final ServiceMap<Long, Digest> recentInOrder;
 
     /** The latest deadline of any transaction that has left {@link #recent}. */
-    private final ReplicatedCell<Long> forgottenMicros;
+    private final ServiceCell<Long> forgottenMicros;
 
-    TransactionDesk(LedgerState state, TransferRule rule, Escrows escrows, StateSpace space) {
+    /** Agreed time, for queries. */
+    private final ServiceCell<Long> timeMicros;
+
+    TransactionDesk(LedgerState state, TransferRule rule, ReceiptBook receipts, Definition service) {
         this.state = state;
         this.rule = rule;
-        receipts = new ReceiptBook(state, escrows, space);
-        mountName = space.name();
-        recent = space.map("transactions", TransactionMessages.ID_CODEC, Codec.LONG);
-        recentInOrder = space.map("transactions.order", Codec.LONG, TransactionMessages.ID_CODEC);
-        forgottenMicros = space.cell("transactions.forgotten", Codec.LONG, 0L);
+        this.receipts = receipts;
+        recent = service.map("transactions", Digest.class, Long.class);
+        recentInOrder = service.map("transactions.order", Long.class, Digest.class);
+        forgottenMicros = service.cell("transactions.forgotten", Long.class, 0L);
+        timeMicros = service.cell("time", Long.class, 0L);
     }
 
-    Reply apply(Framed framed, Ordered command, Context context) throws InvalidProtocolBufferException {
-        state.work.spend(DECODE_STEPS + (long) BYTE_STEPS * framed.body().size());
-        if (framed.field() == LedgerCommand.RECEIPTS_FIELD_NUMBER) {
-            return receipts.page(ReceiptsQuery.parseFrom(framed.body()));
-        }
-        JointTransaction transaction = TransactionMessages.transaction(framed.body());
-        if (!transaction.ledger().equals(JointTransaction.ledgerId(new Digest(state.group(command)), mountName))) {
-            return Reply.refused(LedgerStatus.FOR_ANOTHER_LEDGER);
-        }
-        return framed.field() == LedgerCommand.COMMIT_FIELD_NUMBER
-                ? commit(transaction, command, context)
-                : Reply.done(outcome(transaction, command.agreedTimeMicros()).name());
+    private JointTransaction decode(ByteString bytes) {
+        state.work.spend(DECODE_STEPS + (long) BYTE_STEPS * bytes.size());
+        return Encodings.orRefuse(JointTransaction.decode(bytes), "expected a joint transaction");
     }
 
     void onTime(long nowMicros) {
+        timeMicros.set(nowMicros);
         receipts.onTime(nowMicros);
     }
 
-    private Reply commit(JointTransaction transaction, Ordered command, Context context) {
-        if (transaction.payments().isEmpty() && transaction.deliveries().isEmpty()) {
-            return Reply.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, "expected at least one coin or receipt");
-        }
-        if (isKnownAsCommitted(transaction)) {
-            return Reply.refused(LedgerStatus.ALREADY_COMMITTED);
-        }
-        if (transaction.deadlineMicros() <= command.agreedTimeMicros()) {
-            return Reply.refused(LedgerStatus.DEADLINE_PASSED);
-        }
+    Done commit(Commit commit, Invocation call) {
+        JointTransaction transaction = decode(commit.transaction());
+        Ordered command = call.ordered();
+        call.require(transaction.isFor(state.group(command)), LedgerStatus.FOR_ANOTHER_LEDGER);
+        call.require(
+                !transaction.payments().isEmpty() || !transaction.deliveries().isEmpty(),
+                LedgerStatus.COIN_COUNT_OUT_OF_RANGE,
+                "expected at least one coin or receipt");
+        call.require(!isKnownAsCommitted(transaction), LedgerStatus.ALREADY_COMMITTED);
+        call.require(transaction.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
         state.work.spend((long) SIGNATURE_STEPS * transaction.parts().size());
         List<ClientId> missing = transaction.missingSigners();
         if (!missing.isEmpty()) {
-            return Reply.refused(LedgerStatus.SIGNATURE_MISSING, "expected a signature of " + missing.get(0));
+            throw new RefusedException(LedgerStatus.SIGNATURE_MISSING, "expected a signature of " + missing.get(0));
         }
         // Coins move first, so that a deposit never locks a coin of the transaction.
-        Reply paid = payAll(transaction, new Stamp(command.sequence(), command.index()));
-        Reply reply = paid.isDone() ? deliverAll(transaction, command.agreedTimeMicros()) : paid;
-        if (reply.isDone()) {
-            remember(transaction);
-            context.emit(new JointTransaction.Committed(transaction));
-        }
-        return reply;
+        payAll(transaction, new Stamp(command.sequence(), command.index()));
+        deliverAll(transaction, call.nowMicros());
+        remember(transaction);
+        call.emit(new JointTransaction.Committed(transaction));
+        return Done.DONE;
     }
 
-    private Reply payAll(JointTransaction transaction, Stamp stamp) {
+    private void payAll(JointTransaction transaction, Stamp stamp) {
         int element = 0;
         for (Part part : transaction.parts()) {
             int payer = state.participants.number(part.signer());
@@ -117,11 +110,10 @@ final class TransactionDesk {
                     String again = status == LedgerStatus.COIN_MOVED_TOO_OFTEN
                             ? " may move again at " + state.periodEndsMicros()
                             : "";
-                    return Reply.refused(status, payment.spend().coin() + " of " + part.signer() + again);
+                    throw new RefusedException(status, payment.spend().coin() + " of " + part.signer() + again);
                 }
             }
         }
-        return Reply.DONE;
     }
 
     private LedgerStatus pay(int payer, Payment payment, Stamp stamp, int element) {
@@ -149,20 +141,17 @@ final class TransactionDesk {
         return LedgerStatus.DONE;
     }
 
-    private Reply deliverAll(JointTransaction transaction, long nowMicros) {
+    private void deliverAll(JointTransaction transaction, long nowMicros) {
         int issued = 0;
         for (Part part : transaction.parts()) {
             for (Delivery delivery : part.deliveries()) {
-                Reply reply = delivery.receipt().isPresent()
-                        ? receipts.handOver(part.signer(), delivery.receipt().get(), delivery, nowMicros)
-                        : receipts.issue(
-                                receiptId(transaction, issued++), delivery, transaction.deadlineMicros(), nowMicros);
-                if (!reply.isDone()) {
-                    return reply;
+                if (delivery.receipt().isPresent()) {
+                    receipts.handOver(part.signer(), delivery.receipt().get(), delivery, nowMicros);
+                } else {
+                    receipts.issue(receiptId(transaction, issued++), delivery, transaction.deadlineMicros(), nowMicros);
                 }
             }
         }
-        return Reply.DONE;
     }
 
     private static Digest receiptId(JointTransaction transaction, long issued) {
@@ -171,13 +160,12 @@ final class TransactionDesk {
 
     private void remember(JointTransaction transaction) {
         recent.put(transaction.id(), transaction.deadlineMicros());
-        recentInOrder.put(recentInOrder.isEmpty() ? 0 : recentInOrder.view().lastKey() + 1, transaction.id());
+        recentInOrder.put(recentInOrder.last().map(last -> last.getKey() + 1).orElse(0L), transaction.id());
         if (recent.size() > state.configuration.budget().escrows()) {
-            long oldest = recentInOrder.view().firstKey();
-            Digest id = recentInOrder.get(oldest).orElseThrow();
-            forgottenMicros.set(Math.max(forgottenMicros.get(), recent.get(id).orElseThrow()));
-            recent.remove(id);
-            recentInOrder.remove(oldest);
+            Map.Entry<Long, Digest> oldest = recentInOrder.first().orElseThrow();
+            recentInOrder.remove(oldest.getKey());
+            forgottenMicros.set(Math.max(
+                    forgottenMicros.get(), recent.remove(oldest.getValue()).orElseThrow()));
         }
     }
 
@@ -186,11 +174,12 @@ final class TransactionDesk {
                 || receipts.hop(receiptId(transaction, 0)).isPresent();
     }
 
-    private Outcome outcome(JointTransaction transaction, long nowMicros) {
+    Outcome outcome(OutcomeOf query) {
+        JointTransaction transaction = decode(query.transaction());
         if (isKnownAsCommitted(transaction)) {
             return Outcome.COMMITTED;
         }
-        boolean isInTime = nowMicros < transaction.deadlineMicros();
+        boolean isInTime = timeMicros.get() < transaction.deadlineMicros();
         boolean isOver = !isInTime;
         boolean isNotCommitted = transaction.deadlineMicros() > forgottenMicros.get();
         for (Payment payment : transaction.payments()) {

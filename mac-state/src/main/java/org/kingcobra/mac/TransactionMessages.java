@@ -3,30 +3,23 @@ package org.kingcobra.mac;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.BytesValue;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.wire.CoinLeg;
 import org.kingcobra.mac.wire.GoodsLeg;
 import org.kingcobra.mac.wire.GoodsMessage;
-import org.kingcobra.mac.wire.ReceiptMessage;
 import org.kingcobra.mac.wire.SignedTransaction;
 import org.kingcobra.mac.wire.TransactionPart;
 import org.kingcobra.mac.wire.TransactionTerms;
 
-/** Joint transactions and goods receipts on the wire. Decoders throw {@link IllegalArgumentException} for invalid values. */
+/** Joint transactions as their parties sign them. Decoders throw {@link IllegalArgumentException} for invalid values. */
 final class TransactionMessages {
-    /** Ids of transactions and receipts in the state. */
-    static final Codec<Digest> ID_CODEC =
-            Codec.message(BytesValue.parser(), id -> BytesValue.of(id.bytes()), value -> new Digest(value.getValue()));
-
     private TransactionMessages() {}
 
     static ByteString terms(Digest ledger, List<Part> parts) {
@@ -81,15 +74,6 @@ final class TransactionMessages {
                 .build();
     }
 
-    static ReceiptMessage encode(GoodsReceipt receipt) {
-        return ReceiptMessage.newBuilder()
-                .setId(receipt.id().bytes())
-                .setGoods(encode(receipt.goods()))
-                .setHolder(receipt.holder().key())
-                .setHop(receipt.hop())
-                .build();
-    }
-
     private static Part decode(TransactionPart part) {
         return new Part(
                 new ClientId(part.getSigner()),
@@ -116,13 +100,5 @@ final class TransactionMessages {
     private static Goods decode(GoodsMessage goods) {
         return new Goods(
                 new ClientId(goods.getIssuer()), goods.getCommodity(), goods.getQuantity(), goods.getExpiryMicros());
-    }
-
-    static GoodsReceipt decode(ReceiptMessage receipt) {
-        return new GoodsReceipt(
-                new Digest(receipt.getId()),
-                decode(receipt.getGoods()),
-                new ClientId(receipt.getHolder()),
-                receipt.getHop());
     }
 }

@@ -71,22 +71,21 @@ public final class TransferColumns {
 
     /** The payload for {@link Ledger#TAG} that executes all transfers or none. */
     public ByteString allOrNothing() {
-        return command(LedgerCommand.TRANSFER_FIELD_NUMBER, ByteString.EMPTY);
+        return command(LedgerCommand.TRANSFER_FIELD_NUMBER);
     }
 
     /** The payload for {@link Ledger#TAG} that executes each transfer for itself. */
     public ByteString each() {
-        return command(LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER, ByteString.EMPTY);
+        return command(LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER);
     }
 
-    ByteString command(int field, ByteString lastFields) {
+    private ByteString command(int field) {
         ByteString named = receivers.bytes();
         boolean isOneForAll = table.getReceiverTableCount() == 1 && !named.isEmpty();
         ByteString body = packed(Transfer.COINS_FIELD_NUMBER, coins.bytes())
                 .concat(packed(Transfer.HOPS_FIELD_NUMBER, hops.bytes()))
                 .concat(packed(Transfer.RECEIVERS_FIELD_NUMBER, isOneForAll ? named.substring(0, 1) : named))
-                .concat(table.build().toByteString())
-                .concat(lastFields);
+                .concat(table.build().toByteString());
         return UnsafeByteOperations.unsafeWrap(field(field, body).toByteArray());
     }
 

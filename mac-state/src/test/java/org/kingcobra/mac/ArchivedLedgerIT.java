@@ -16,9 +16,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 
 /** Four replicas in a folder, whose first hops are in one archive file each. */
 @Timeout(180)
@@ -47,19 +54,22 @@ class ArchivedLedgerIT {
         Files.write(file, new byte[(int) Files.size(file)]);
     }
 
+    /** Orders a query too. */
+    private static Reply order(Client client, Request<?> request) {
+        return client.execute(NamedRequest.TAG, NamedRequest.payloadOf(request));
+    }
+
     private static void assertProved(Client client, int serial) {
         CoinId coin = new CoinId(serial);
-        Trail trail = Trail.decode(client.execute(Ledger.TAG, LedgerCommands.trail(coin, 0))
-                        .result())
-                .toOptional()
-                .orElseThrow();
+        TrailOf query = new TrailOf(coin, 0);
+        Trail trail = NamedRequest.answer(query, order(client, query)).orThrow();
         assertEquals("", trail.reasonAgainst(coin, trail.roots()));
         assertEquals(List.of(), client.faults());
     }
 
     private static void orderUntil(Client client, BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
-            client.execute(Ledger.TAG, LedgerCommands.supply());
+            order(client, new TotalSupply());
         }
     }
 
@@ -72,7 +82,7 @@ class ArchivedLedgerIT {
                     .orElseThrow();
             while (group.status(seat).sequence() <= newest) {
                 assertTrue(group.status(seat).running(), "replica " + seat + " has stopped");
-                client.execute(Ledger.TAG, LedgerCommands.supply());
+                order(client, new TotalSupply());
             }
         }
     }
@@ -83,7 +93,7 @@ class ArchivedLedgerIT {
         damage(files.get(0));
         damage(files.get(1));
 
-        assertTrue(client.read(Ledger.TAG, HopReader.query(50_000, 1)).isDone());
+        assertTrue(client.submit(new HopsAfter(50_000, 1)).join().isDone());
 
         orderUntilAllExecute(group, client);
     }
@@ -92,7 +102,7 @@ class ArchivedLedgerIT {
     void lostFilesComeBackFromPeersAndNeverChangeAnAnswer() throws IOException {
         try (ReplicaGroup group = start();
                 Client client = group.client(MINT)) {
-            client.execute(Ledger.TAG, LedgerCommands.mint(1, 1 << 18, MINT.id()));
+            order(client, new Mint(1, 1 << 18, MINT.id()));
             orderUntil(
                     client,
                     () -> IntStream.range(0, 4)

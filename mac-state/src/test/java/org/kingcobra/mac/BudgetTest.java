@@ -15,9 +15,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 
 /** What one holder can ask of all replicas: so much lasting memory for each of her coins, and so much work in each batch. */
 class BudgetTest {
@@ -42,7 +48,7 @@ class BudgetTest {
     void theRefusalSaysFromWhenTheCoinMayMoveAgain() {
         MacClient alice = new MacClient(new DirectClient(cast.harness, ALICE));
         cast.harness.advanceTo(PERIOD_MICROS + 5);
-        MacCoin coin = alice.coins().join().get(0);
+        MacCoin coin = alice.coins().join().orThrow().get(0);
         for (int i = 0; i < MOVES; i++) {
             coin = coin.renew().join().inHand().get(0);
         }
@@ -96,9 +102,9 @@ class BudgetTest {
         long before = ledgerBytes();
         for (int i = 0; i < 100; i++) {
             Identity payee = ServiceHarness.identity("payee " + i);
-            Reply held = cast.done(ALICE, LedgerCommands.hold(List.of(spend(1, 0, payee)), PERIOD_MICROS));
-            EscrowId escrow = new EscrowId(Ledger.TAG, Evidence.escrowName(held));
-            cast.done(payee, LedgerCommands.refund(escrow));
+            Reply held = cast.done(ALICE, new OpenEscrow(List.of(spend(1, 0, payee)), PERIOD_MICROS));
+            EscrowId escrow = Evidence.escrow(held);
+            cast.done(payee, new Money.Refund(escrow));
         }
         assertEquals(before, ledgerBytes());
     }
@@ -111,18 +117,18 @@ class BudgetTest {
                 .sum();
     }
 
-    /** Questions about her own coins in one envelope with transfers that fail: they used to keep every replica busy for 23 s. */
+    /** Questions about her own coins in one envelope with commands that are undone: they used to keep every replica busy for 23 s. */
     @Test
     void questionsWaitWhenTheirClientHasHadHerShareOfTheBatch() {
         Cast large = million();
-        ByteString question = LedgerCommands.holdings(ALICE.id(), 1);
-        ByteString fails = LedgerCommands.transfer(List.of(spend(1, 0, BOB), spend(1, 0, BOB)));
+        ByteString question = NamedRequest.payloadOf(new HoldingsOf(ALICE.id(), 1));
+        ByteString fails = NamedRequest.payloadOf(Retire.of(List.of(spend(1, 0, BOB), spend(1, 0, BOB))));
         List<ByteString> operations = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             operations.add(question);
             operations.add(fails);
         }
-        List<Reply> replies = large.harness.executeTogether(ALICE, Ledger.TAG, operations);
+        List<Reply> replies = large.harness.executeTogether(ALICE, NamedRequest.TAG, operations);
         assertTrue(replies.get(0).isDone());
         assertTrue(replies.get(replies.size() - 1).is(HostStatus.AHEAD));
     }
@@ -130,12 +136,15 @@ class BudgetTest {
     @Test
     void oneCoinAfterAMillionOthersIsFound() {
         Cast large = million();
-        large.harness.execute(MINT, Ledger.TAG, LedgerCommands.mint(10, 1, BOB.id()));
+        large.harness.execute(MINT, new Mint(10, 1, BOB.id()));
         MacClient bob = new MacClient(new DirectClient(large.harness, BOB));
-        assertEquals(10, bob.coins().join().get(0).denomination());
+        assertEquals(10, bob.coins().join().orThrow().get(0).denomination());
         assertEquals(
                 List.of(),
-                new MacClient(new DirectClient(large.harness, CAROL)).coins().join());
+                new MacClient(new DirectClient(large.harness, CAROL))
+                        .coins()
+                        .join()
+                        .orThrow());
     }
 
     private static Cast million() {
@@ -143,7 +152,7 @@ class BudgetTest {
                 ServiceHarness.with(Ledger.mount(new LedgerConfiguration(MINT.id(), 1L << 40, List.of(1L, 10L)))));
         for (int i = 0; i < 4; i++) {
             assertTrue(large.harness
-                    .execute(MINT, Ledger.TAG, LedgerCommands.mint(1, 250_000, ALICE.id()))
+                    .execute(MINT, new Mint(1, 250_000, ALICE.id()))
                     .isDone());
         }
         return large;
@@ -154,10 +163,11 @@ class BudgetTest {
         for (int hop = 0; hop < Trail.HOPS_MAX; hop++) {
             cast.harness.execute(ALICE, Ledger.TAG, LedgerCommands.transfer(List.of(spend(1, hop, ALICE))));
         }
-        List<ByteString> questions = Collections.nCopies(100, LedgerCommands.trail(new CoinId(1), 0));
-        List<Reply> replies = cast.harness.executeTogether(CAROL, Ledger.TAG, questions);
+        TrailOf question = new TrailOf(new CoinId(1), 0);
+        List<ByteString> questions = Collections.nCopies(100, NamedRequest.payloadOf(question));
+        List<Reply> replies = cast.harness.executeTogether(CAROL, NamedRequest.TAG, questions);
         assertTrue(replies.get(0).isDone());
         assertTrue(replies.get(99).is(HostStatus.AHEAD));
-        cast.done(BOB, questions.get(0));
+        cast.done(BOB, question);
     }
 }

@@ -7,9 +7,14 @@ import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 
 /** A ledger with a mint and a few people, for tests to tell stories with. */
 final class Cast {
@@ -30,8 +35,8 @@ final class Cast {
     static Cast withThreeCoins(Mount... above) {
         Mount[] mounts = ObjectArrays.concat(Ledger.mount(CONFIGURATION), above);
         Cast cast = new Cast(ServiceHarness.with(mounts));
-        cast.done(MINT, LedgerCommands.mint(10, 2, ALICE.id()));
-        cast.done(MINT, LedgerCommands.mint(100, 1, BOB.id()));
+        cast.done(MINT, new Mint(10, 2, ALICE.id()));
+        cast.done(MINT, new Mint(100, 1, BOB.id()));
         return cast;
     }
 
@@ -53,6 +58,24 @@ final class Cast {
         return reply;
     }
 
+    Reply does(Identity who, Request<?> request) {
+        return does(who, NamedRequest.payloadOf(request), NamedRequest.TAG);
+    }
+
+    Reply done(Identity who, Request<?> request) {
+        Reply reply = does(who, request).orThrow();
+        assertTrue(!(request instanceof Redeem) || Evidence.redeemed(reply).isPaid());
+        return reply;
+    }
+
+    <R> R answer(Identity who, Request<R> request) {
+        return NamedRequest.answer(request, does(who, request)).orThrow();
+    }
+
+    void refused(LedgerStatus status, Identity who, Request<?> request) {
+        refused(status, who, RequestedOperation.of(request));
+    }
+
     Reply transfers(Identity who, Spend... spends) {
         return does(who, LedgerCommands.transfer(List.of(spends)));
     }
@@ -65,8 +88,12 @@ final class Cast {
 
     /** Does it and asserts that it is refused so, without a trace. */
     void refused(LedgerStatus status, Identity who, ByteString command) {
+        refused(status, who, new RequestedOperation(Ledger.TAG, command));
+    }
+
+    private void refused(LedgerStatus status, Identity who, RequestedOperation operation) {
         var roots = harness.stateRoots().get(Ledger.NAME);
-        Reply reply = does(who, command);
+        Reply reply = does(who, operation.payload(), operation.service());
         assertEquals(status, LedgerStatus.of(reply.status()), reply::text);
         assertEquals(false, reply.effective());
         assertEquals(roots, harness.stateRoots().get(Ledger.NAME));

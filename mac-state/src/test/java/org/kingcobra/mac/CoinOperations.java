@@ -12,9 +12,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerModel.Coin;
 import org.kingcobra.mac.LedgerModel.Condition;
 import org.kingcobra.mac.LedgerModel.Promise;
@@ -87,7 +93,7 @@ final class CoinOperations {
             case HOLD -> hold(actor, named, step);
             case RELEASE, REFUND -> settle(step);
             case RETIRE -> retire(actor, named);
-            case REAP -> answered(LedgerStatus.DONE, execute(PEOPLE.get(0), LedgerCommands.reap()));
+            case REAP -> answered(LedgerStatus.DONE, execute(PEOPLE.get(0), new Reap()));
             case ADVANCE_TIME -> advanceTime(step);
             default -> fine(step);
         }
@@ -108,7 +114,7 @@ final class CoinOperations {
         int count = 1 + step.coin() % 4;
         Supply supply = model.supply(CAP, 0);
         boolean fits = supply.minted() - supply.retired() + denomination * count <= CAP;
-        Reply reply = execute(MINT, LedgerCommands.mint(denomination, count, PEOPLE.get(step.receiver())));
+        Reply reply = execute(MINT, new Mint(denomination, count, PEOPLE.get(step.receiver())));
         answered(fits ? LedgerStatus.DONE : LedgerStatus.SUPPLY_CAP_EXCEEDED, reply);
         for (int i = 0; fits && i < count; i++) {
             model.issue(denomination, step.receiver());
@@ -185,11 +191,11 @@ final class CoinOperations {
     private void hold(int actor, Named named, Step step) {
         long deadline = ledger.nowMicros() + 1 + step.coin() % 8;
         LedgerStatus expected = model.judge(actor, named.serial, named.hop, named.receiver);
-        Reply reply = execute(PEOPLE.get(actor), LedgerCommands.hold(List.of(spend(named)), deadline));
+        Reply reply = execute(PEOPLE.get(actor), new OpenEscrow(List.of(spend(named)), deadline));
         answered(expected, reply);
         if (expected.isDone()) {
             model.coin(named.serial).condition = Condition.ESCROWED;
-            EscrowId id = new EscrowId(Ledger.TAG, Evidence.escrowName(reply));
+            EscrowId id = Evidence.escrow(reply);
             model.promises.put(id, new Promise(actor, named.receiver, List.of(named.serial), deadline));
         }
         compareCoin(named.serial);
@@ -213,7 +219,7 @@ final class CoinOperations {
                 expected,
                 execute(
                         PEOPLE.get(actor),
-                        release ? LedgerCommands.release(open.getKey()) : LedgerCommands.refund(open.getKey())));
+                        release ? new Money.Release(open.getKey()) : new Money.Refund(open.getKey())));
         if (expected.isDone()) {
             model.close(open.getKey(), release);
         }
@@ -223,7 +229,7 @@ final class CoinOperations {
     private void retire(int actor, Named named) {
         LedgerStatus judged = model.judge(actor, named.serial, named.hop, actor);
         LedgerStatus expected = judged == LedgerStatus.COIN_MOVED_TOO_OFTEN ? LedgerStatus.DONE : judged;
-        answered(expected, execute(PEOPLE.get(actor), LedgerCommands.retire(List.of(spend(named)))));
+        answered(expected, execute(PEOPLE.get(actor), Retire.of(List.of(spend(named)))));
         if (expected.isDone()) {
             model.coin(named.serial).condition = Condition.RETIRED;
         }
@@ -274,7 +280,15 @@ final class CoinOperations {
         }
     }
 
-    private Reply execute(ClientId who, ByteString command) {
+    private Reply execute(ClientId who, ByteString transfer) {
+        return execute(who, new RequestedOperation(Ledger.TAG, transfer));
+    }
+
+    private Reply execute(ClientId who, Request<?> request) {
+        return execute(who, RequestedOperation.of(request));
+    }
+
+    private Reply execute(ClientId who, RequestedOperation command) {
         if (!watchesRefusals) {
             return ledger.execute(who, command);
         }

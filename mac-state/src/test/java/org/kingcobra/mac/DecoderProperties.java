@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -14,8 +15,23 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.OutcomeOf;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
@@ -25,24 +41,32 @@ class DecoderProperties {
     private static final LedgerConfiguration SMALL =
             new LedgerConfiguration(Cast.MINT.id(), 1_000, List.of(1L, 10L, 100L));
 
-    private static final List<ByteString> COMMANDS = List.of(
-            LedgerCommands.mint(10, 3, Cast.BOB.id(), 4),
-            LedgerCommands.transfer(List.of(Cast.spend(1, 0, Cast.BOB), Cast.spend(2, 0, Cast.CAROL))),
-            LedgerCommands.transferBatch(List.of(Cast.spend(1, 0, Cast.BOB), Cast.spend(1, 0, Cast.CAROL))),
-            LedgerCommands.hold(List.of(Cast.spend(1, 0, Cast.BOB)), 1_000),
-            LedgerCommands.release(new EscrowId(2, ByteString.copyFromUtf8("e"))),
-            LedgerCommands.refund(new EscrowId(2, ByteString.copyFromUtf8("e"))),
-            LedgerCommands.retire(List.of(Cast.spend(1, 0, Cast.BOB))),
-            LedgerCommands.outcome(Trades.terms(
+    private static final List<Request<?>> REQUESTS = List.of(
+            new Mint(10, 3, Cast.BOB.id(), 4),
+            new OpenEscrow(List.of(Cast.spend(1, 0, Cast.BOB)), 1_000),
+            new Money.Release(new EscrowId(2, ByteString.copyFromUtf8("e"))),
+            new Money.Refund(new EscrowId(2, ByteString.copyFromUtf8("e"))),
+            Retire.of(List.of(Cast.spend(1, 0, Cast.BOB))),
+            new OutcomeOf(Trades.terms(
                     Trades.paying(Cast.BOB, Cast.spend(3, 0, Cast.ALICE), 100),
                     Trades.issuing(Trades.TEA, Cast.BOB, "", 1))),
-            LedgerCommands.receipts(Cast.BOB.id(), Digest.ZERO),
-            LedgerCommands.balances(List.of(Cast.BOB.id())),
-            LedgerCommands.holders(List.of(new CoinId(3))),
-            LedgerCommands.holdings(Cast.BOB.id(), 1),
-            LedgerCommands.trail(new CoinId(3), 3),
-            LedgerCommands.trailProof(new CoinId(3), 3),
-            LedgerCommands.redeem(Evidence.slip(Cast.BOB, 1_000, Cast.spend(3, 0, Cast.ALICE))));
+            new ReceiptsOf(Cast.BOB.id(), Digest.ZERO),
+            new HopsAfter(1, 2),
+            new Money.Pay(Cast.BOB.id(), 3),
+            new BalancesOf(List.of(Cast.BOB.id())),
+            new HoldersOf(List.of(new CoinId(3))),
+            new HoldingsOf(Cast.BOB.id(), 1),
+            new TrailOf(new CoinId(3), 3),
+            new ProveTrail(new CoinId(3), 3),
+            new Redeem(Evidence.slip(Cast.BOB, 1_000, Cast.spend(3, 0, Cast.ALICE))));
+
+    private static final List<ByteString> COMMANDS = Stream.concat(
+                    Stream.of(
+                            LedgerCommands.transfer(List.of(Cast.spend(1, 0, Cast.BOB), Cast.spend(2, 0, Cast.CAROL))),
+                            LedgerCommands.transferBatch(
+                                    List.of(Cast.spend(1, 0, Cast.BOB), Cast.spend(1, 0, Cast.CAROL)))),
+                    REQUESTS.stream().map(NamedRequest::payloadOf))
+            .toList();
 
     @Property(tries = 10_000)
     void anyBytesAreAnswered(@ForAll @Size(max = 60) byte[] bytes) {
@@ -70,7 +94,7 @@ class DecoderProperties {
         SpendColumns columns = new SpendColumns();
         Framed framed = Framed.read(
                 LedgerCommand.newBuilder().setTransferBatch(transfer).build().toByteString());
-        columns.read(framed.body(), SpendColumns.Shape.RECEIVERS);
+        columns.read(framed.body());
         List<Long> coins = new ArrayList<>();
         for (int i = 0; i < columns.count(); i++) {
             coins.add(columns.coin(i));
@@ -90,16 +114,21 @@ class DecoderProperties {
     }
 
     private static void execute(PureLedger ledger, ByteString bytes) {
-        Reply byAlice = ledger.execute(Cast.ALICE.id(), bytes);
-        Reply byMint = ledger.execute(Cast.MINT.id(), bytes);
+        execute(ledger, new RequestedOperation(Ledger.TAG, bytes));
+        execute(ledger, new RequestedOperation(NamedRequest.TAG, bytes));
+    }
+
+    private static void execute(PureLedger ledger, RequestedOperation operation) {
+        Reply byAlice = ledger.execute(Cast.ALICE.id(), operation);
+        Reply byMint = ledger.execute(Cast.MINT.id(), operation);
         assertEquals(byAlice.isDone(), byAlice.effective() && byAlice.status() == 0);
         assertEquals(true, byMint.status() >= 0);
     }
 
     private static PureLedger ledger() {
         PureLedger ledger = new PureLedger(SMALL, TransferRule::new);
-        ledger.execute(Cast.MINT.id(), LedgerCommands.mint(10, 2, Cast.ALICE.id()));
-        ledger.execute(Cast.MINT.id(), LedgerCommands.mint(100, 1, Cast.BOB.id()));
+        ledger.execute(Cast.MINT.id(), new Mint(10, 2, Cast.ALICE.id()));
+        ledger.execute(Cast.MINT.id(), new Mint(100, 1, Cast.BOB.id()));
         return ledger;
     }
 
@@ -110,8 +139,11 @@ class DecoderProperties {
                 .as((command, place, value, otherPlace, otherValue) -> {
                     byte[] bytes = command.toByteArray();
                     bytes[place % bytes.length] = value;
-                    // most damage to the first bytes is noticed at once; the second hits the columns
-                    bytes[Math.min(bytes.length - 1, 2 + otherPlace % 12)] = otherValue;
+                    // most damage to the first bytes is noticed at once; the second hits the fields after the name
+                    int fields = NamedRequest.decode(command)
+                            .map(named -> named.name().length() + 4)
+                            .orElse(2);
+                    bytes[Math.min(bytes.length - 1, fields + otherPlace % 12)] = otherValue;
                     return ByteString.copyFrom(bytes, 0, place % 5 == 0 ? place % bytes.length : bytes.length);
                 });
     }

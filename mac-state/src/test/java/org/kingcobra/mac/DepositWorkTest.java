@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.primitives.ImmutableLongArray;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
@@ -19,25 +19,25 @@ class DepositWorkTest {
     private final StateSpace space = new StateSpace("ledger", journal);
     private final LedgerState state =
             new LedgerState(new LedgerConfiguration(Cast.MINT.id(), COINS, List.of(1L)), space);
-    private final Escrows escrows = new Escrows(state, space);
+    private final Escrows escrows = (Escrows)
+            Services.define(space, service -> new Escrows(state, service)).implementation();
 
-    private ImmutableLongArray lock(int onlyCoin, long steps) {
+    private List<Long> lock(int onlyCoin, long steps) {
         for (int coin = 1; coin <= COINS; coin++) {
             state.coins.mint(0, coin == onlyCoin ? 1 : 2, coin);
         }
         journal.work().start(steps);
-        return escrows.lockDeposit(
-                new Escrow(1, Cast.BOB.id(), ImmutableLongArray.of(), 0, ImmutableLongArray.of()), 1);
+        return escrows.lockDeposit(new Escrow(1, Cast.BOB.id(), List.of(), 0), 1);
     }
 
     @Test
     void anEarlyCoinIsCheap() {
-        assertEquals(ImmutableLongArray.of(7), lock(7, 1_000));
+        assertEquals(List.of(7L), lock(7, 1_000));
     }
 
     @Test
     void theLastCoinIsFound() {
-        assertEquals(ImmutableLongArray.of(COINS), lock(COINS, 7_000));
+        assertEquals(List.of((long) COINS), lock(COINS, 7_000));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
@@ -16,10 +17,13 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Retire;
 
 /**
  * I11: who promises a coin by a slip and gives it to somebody else is convicted by the receiver of the slip, and the evidence verifies
@@ -39,10 +43,7 @@ class DoubleSpendTest {
     }
 
     private DoubleSpend convicted(PaymentSlip slip) {
-        Reply reply = cast.does(CAROL, LedgerCommands.redeem(slip));
-        assertEquals(LedgerStatus.DOUBLE_SPEND, LedgerStatus.of(reply.status()), reply::text);
-        assertTrue(reply.effective());
-        return Evidence.valid(DoubleSpend.decode(reply.result()));
+        return Evidence.doubleSpend(cast.does(CAROL, new Redeem(slip)));
     }
 
     @Test
@@ -58,7 +59,7 @@ class DoubleSpendTest {
     void twoSlipsForOneCoinConvictAsWell() {
         PaymentSlip toBob = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, BOB));
         PaymentSlip toCarol = Evidence.slip(ALICE, DEADLINE_MICROS, spend(2, 0, CAROL), spend(1, 0, CAROL));
-        cast.done(BOB, LedgerCommands.redeem(toBob));
+        cast.done(BOB, new Redeem(toBob));
         assertEquals("", Evidence.reasonAgainst(convicted(toCarol)));
         assertEquals(Optional.of(ALICE.id()), cast.ledger().owner(new CoinId(2)));
     }
@@ -95,13 +96,15 @@ class DoubleSpendTest {
                     .toList();
             cast.done(BOB, LedgerCommands.transfer(renewals));
         }
-        cast.done(Cast.MINT, LedgerCommands.mint(1, 1 << 18, BOB.id()));
-        assertTrue(cast.does(CAROL, LedgerCommands.redeem(slip)).is(HostStatus.TOO_MUCH_WORK));
+        cast.done(Cast.MINT, new Mint(1, 1 << 18, BOB.id()));
+        assertTrue(cast.does(CAROL, new Redeem(slip)).is(HostStatus.TOO_MUCH_WORK));
 
-        MacClient.Redeemed redeemed = client(CAROL).redeem(slip).join();
+        Redeemed redeemed = client(CAROL).redeem(slip).join().orThrow();
 
-        assertEquals(LedgerStatus.DOUBLE_SPEND, redeemed.status());
-        assertEquals("", Evidence.reasonAgainst(redeemed.evidence().orElseThrow()));
+        assertEquals(
+                "",
+                Evidence.reasonAgainst(
+                        assertInstanceOf(Redeemed.DoubleSpent.class, redeemed).evidence()));
     }
 
     @Test
@@ -110,11 +113,11 @@ class DoubleSpendTest {
         cast.transfers(ALICE, spend(2, 0, ALICE));
         cast.transfers(ALICE, spend(2, 1, BOB));
         PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 1, CAROL));
-        cast.done(CAROL, LedgerCommands.redeem(slip, 4));
+        cast.done(CAROL, new Redeem(slip.encode(), 4));
         cast.transfers(CAROL, spend(1, 2, BOB));
 
         for (long hop = -1; hop <= 9; hop++) {
-            cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, LedgerCommands.redeem(slip, hop));
+            cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, new Redeem(slip.encode(), hop));
         }
     }
 
@@ -129,9 +132,9 @@ class DoubleSpendTest {
     @Test
     void aSlipThatCanBeHonouredIs() {
         PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL), spend(2, 0, CAROL));
-        cast.done(CAROL, LedgerCommands.redeem(slip));
+        cast.done(CAROL, new Redeem(slip));
         assertEquals(20, cast.ledger().balance(CAROL.id()));
-        cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, LedgerCommands.redeem(slip));
+        cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, new Redeem(slip));
         assertEquals(List.of(), listener.heard());
     }
 
@@ -140,8 +143,8 @@ class DoubleSpendTest {
     void spendsThatTheOrderRefusesConvictNobody() {
         cast.transfers(ALICE, spend(1, 0, BOB));
         cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, LedgerCommands.transfer(List.of(spend(1, 0, CAROL))));
-        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, LedgerCommands.hold(List.of(spend(1, 0, CAROL)), 1_000));
-        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, LedgerCommands.retire(List.of(spend(1, 0, ALICE))));
+        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, new OpenEscrow(List.of(spend(1, 0, CAROL)), 1_000));
+        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, Retire.of(List.of(spend(1, 0, ALICE))));
         assertEquals(List.of(), listener.heard());
     }
 
@@ -149,22 +152,22 @@ class DoubleSpendTest {
     void aSlipIsBroughtByWhomItNamesBeforeItsDeadline() {
         PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, BOB));
-        cast.refused(LedgerStatus.NOT_THE_RECEIVER, BOB, LedgerCommands.redeem(slip));
+        cast.refused(LedgerStatus.NOT_THE_RECEIVER, BOB, new Redeem(slip));
         cast.harness.advanceTo(DEADLINE_MICROS);
-        cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, LedgerCommands.redeem(slip));
+        cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, new Redeem(slip));
     }
 
     @Test
     void aSlipForAnotherGroupOrWithoutASignatureIsNone() {
         List<Spend> spends = List.of(spend(1, 0, CAROL));
         PaymentSlip elsewhere = PaymentSlip.sign(Digest.ZERO, ALICE, 0, spends, DEADLINE_MICROS);
-        cast.refused(LedgerStatus.SLIP_NOT_SIGNED, CAROL, LedgerCommands.redeem(elsewhere));
+        cast.refused(LedgerStatus.SLIP_NOT_SIGNED, CAROL, new Redeem(elsewhere));
         byte[] forged = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL))
                 .encode()
                 .toByteArray();
         forged[forged.length - 1] ^= 1;
         PaymentSlip unsigned = Evidence.valid(PaymentSlip.decode(ByteString.copyFrom(forged)));
-        cast.refused(LedgerStatus.SLIP_NOT_SIGNED, CAROL, LedgerCommands.redeem(unsigned));
+        cast.refused(LedgerStatus.SLIP_NOT_SIGNED, CAROL, new Redeem(unsigned));
     }
 
     @Test
@@ -173,25 +176,25 @@ class DoubleSpendTest {
         listener.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 20, cause);
         cast.does(CAROL, ByteString.EMPTY, Listener.TAG);
         assertEquals(Optional.of(BOB.id()), cast.ledger().owner(new CoinId(1)));
-        cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, LedgerCommands.redeem(slip));
+        cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, new Redeem(slip));
     }
 
     /** What an honest payer does: the ledger keeps the coins for the slip, from all her devices. */
     @Test
     void coinsSetAsideLeaveByTheSlipAlone() {
         MacClient alice = client(ALICE);
-        BlankSlip blank = alice.setAside(alice.coins().join(), DEADLINE_MICROS)
+        BlankSlip blank = alice.setAside(alice.coins().join().orThrow(), DEADLINE_MICROS)
                 .join()
                 .value()
                 .orElseThrow();
         EscrowId escrow = EscrowId.of(new org.kingcobra.bft.OperationId(ALICE.id(), 2));
         cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, LedgerCommands.transfer(List.of(spend(1, 0, BOB))));
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, LedgerCommands.release(escrow));
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, LedgerCommands.refund(escrow));
+        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Release(escrow));
+        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Refund(escrow));
         PaymentSlip slip = blank.payTo(CAROL.id(), ALICE);
         assertThrows(IllegalStateException.class, () -> blank.payTo(BOB.id(), ALICE));
         PaymentSlip handedOver = Evidence.valid(PaymentSlip.decode(slip.encode()));
-        assertEquals(LedgerStatus.DONE, client(CAROL).redeem(handedOver).join().status());
+        assertTrue(client(CAROL).redeem(handedOver).join().orThrow().isPaid());
         assertEquals(20, cast.ledger().balance(CAROL.id()));
         assertEquals(0, cast.ledger().supply().escrowed());
     }
@@ -199,13 +202,13 @@ class DoubleSpendTest {
     @Test
     void coinsSetAsideComeBackAtTheDeadlineAndCanBePaidToAnybodyThen() {
         MacClient alice = client(ALICE);
-        PaymentSlip slip = alice.setAside(alice.coins().join(), DEADLINE_MICROS)
+        PaymentSlip slip = alice.setAside(alice.coins().join().orThrow(), DEADLINE_MICROS)
                 .join()
                 .value()
                 .orElseThrow()
                 .payTo(CAROL.id(), ALICE);
         cast.harness.advanceTo(DEADLINE_MICROS);
-        assertTrue(alice.coins().join().get(0).move(BOB.id()).join().allDone());
+        assertTrue(alice.coins().join().orThrow().get(0).move(BOB.id()).join().allDone());
         assertEquals(
                 LedgerStatus.DEADLINE_PASSED, client(CAROL).redeem(slip).join().status());
         assertTrue(listener.heard().stream().noneMatch(event -> event instanceof DoubleSpendAttempted));
@@ -216,26 +219,22 @@ class DoubleSpendTest {
         MacClient alice = client(ALICE);
         assertEquals(
                 LedgerStatus.DEADLINE_TOO_FAR,
-                alice.setAside(alice.coins().join(), EscrowDesk.SLIP_MICROS_MAX + 1)
+                alice.setAside(alice.coins().join().orThrow(), EscrowDesk.SLIP_MICROS_MAX + 1)
                         .join()
                         .status());
-        assertEquals(
-                LedgerStatus.DONE,
-                alice.setAside(alice.coins().join(), EscrowDesk.SLIP_MICROS_MAX)
-                        .join()
-                        .status());
+        assertTrue(alice.setAside(alice.coins().join().orThrow(), EscrowDesk.SLIP_MICROS_MAX)
+                .join()
+                .isDone());
     }
 
     @Test
     void aSlipToOneselfTakesTheCoinsBack() {
         MacClient alice = client(ALICE);
-        BlankSlip blank = alice.setAside(alice.coins().join(), DEADLINE_MICROS)
+        BlankSlip blank = alice.setAside(alice.coins().join().orThrow(), DEADLINE_MICROS)
                 .join()
                 .value()
                 .orElseThrow();
-        assertEquals(
-                LedgerStatus.DONE,
-                alice.redeem(blank.payTo(ALICE.id(), ALICE)).join().status());
+        assertTrue(alice.redeem(blank.payTo(ALICE.id(), ALICE)).join().orThrow().isPaid());
         assertEquals(20, cast.ledger().balance(ALICE.id()));
     }
 

@@ -1,13 +1,13 @@
 package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.spend;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,10 +16,13 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Retire;
 
 class EscrowTest {
     private static final long DEADLINE_MICROS = 1_000_000;
-    private static final ByteString HOLD = LedgerCommands.hold(List.of(spend(1, 0, BOB)), DEADLINE_MICROS);
+    private static final OpenEscrow HOLD = new OpenEscrow(List.of(spend(1, 0, BOB)), DEADLINE_MICROS);
     private static final EscrowId FIRST_OF_ALICE = EscrowId.of(new OperationId(ALICE.id(), 1));
 
     private final Cast cast = Cast.withThreeCoins();
@@ -36,30 +39,30 @@ class EscrowTest {
     @Test
     void twoInstancesThatUseOneNumberOpenTwoEscrows() {
         cast.done(ALICE, HOLD);
-        ByteString hold = LedgerCommands.hold(List.of(spend(2, 0, BOB)), DEADLINE_MICROS);
+        OpenEscrow hold = new OpenEscrow(List.of(spend(2, 0, BOB)), DEADLINE_MICROS);
         cast.harness
                 .order(new EnvelopeSigner(ServiceHarness.groupId(), ALICE, -77)
-                        .sign(1, 1, List.of(new RequestedOperation(Ledger.TAG, hold))))
+                        .sign(1, 1, List.of(RequestedOperation.of(hold))))
                 .get(0)
                 .orThrow();
 
-        cast.done(ALICE, LedgerCommands.release(FIRST_OF_ALICE));
+        cast.done(ALICE, new Money.Release(FIRST_OF_ALICE));
         assertEquals(10, cast.ledger().supply().escrowed());
     }
 
     @Test
     void releasingPaysThePayeeByOneHop() {
         cast.done(ALICE, HOLD);
-        cast.done(ALICE, LedgerCommands.release(FIRST_OF_ALICE));
+        cast.done(ALICE, new Money.Release(FIRST_OF_ALICE));
         assertEquals(110, cast.ledger().balance(BOB.id()));
         assertEquals(List.of(BOB.id(), ALICE.id()), trailOfCoinOne().holders());
-        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, LedgerCommands.release(FIRST_OF_ALICE));
+        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, new Money.Release(FIRST_OF_ALICE));
     }
 
     @Test
     void refundingLeavesNoHop() {
         cast.done(ALICE, HOLD);
-        cast.done(BOB, LedgerCommands.refund(FIRST_OF_ALICE));
+        cast.done(BOB, new Money.Refund(FIRST_OF_ALICE));
         assertEquals(20, cast.ledger().balance(ALICE.id()));
         assertEquals(List.of(ALICE.id()), trailOfCoinOne().holders());
         assertTrue(cast.transfers(ALICE, spend(1, 0, CAROL)).isDone());
@@ -72,20 +75,20 @@ class EscrowTest {
         assertEquals(10, cast.ledger().balance(ALICE.id()));
         cast.harness.advanceTo(DEADLINE_MICROS);
         assertEquals(20, cast.ledger().balance(ALICE.id()));
-        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, LedgerCommands.release(FIRST_OF_ALICE));
+        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, new Money.Release(FIRST_OF_ALICE));
     }
 
     @Test
     void aDeadlineRefundsABoundedNumberAtATimeAndTheLateOnesCannotBeReleased() {
         int escrows = EscrowDesk.REFUNDS_PER_TICK_MAX + 1;
-        cast.done(Cast.MINT, LedgerCommands.mint(1, escrows, CAROL.id()));
+        cast.done(Cast.MINT, new Mint(1, escrows, CAROL.id()));
         for (int i = 0; i < escrows; i++) {
-            cast.done(CAROL, LedgerCommands.hold(List.of(spend(4 + i, 0, BOB)), DEADLINE_MICROS));
+            cast.done(CAROL, new OpenEscrow(List.of(spend(4 + i, 0, BOB)), DEADLINE_MICROS));
         }
         cast.harness.advanceTo(DEADLINE_MICROS);
         assertEquals(1, cast.ledger().supply().escrowed());
         EscrowId last = EscrowId.of(new OperationId(CAROL.id(), escrows));
-        cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, LedgerCommands.release(last));
+        cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, new Money.Release(last));
         cast.harness.advanceTo(DEADLINE_MICROS + 1);
         assertEquals(0, cast.ledger().supply().escrowed());
     }
@@ -93,19 +96,19 @@ class EscrowTest {
     @Test
     void onlyThePayerReleases() {
         cast.done(ALICE, HOLD);
-        cast.refused(LedgerStatus.NOT_THE_PAYER, BOB, LedgerCommands.release(FIRST_OF_ALICE));
+        cast.refused(LedgerStatus.NOT_THE_PAYER, BOB, new Money.Release(FIRST_OF_ALICE));
     }
 
     @Test
     void onlyThePayeeRefundsBeforeTheDeadline() {
         cast.done(ALICE, HOLD);
-        cast.refused(LedgerStatus.NOT_THE_PAYEE, ALICE, LedgerCommands.refund(FIRST_OF_ALICE));
+        cast.refused(LedgerStatus.NOT_THE_PAYEE, ALICE, new Money.Refund(FIRST_OF_ALICE));
     }
 
     @Test
     void anEscrowThatIsNotOpenIsUnknown() {
-        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, LedgerCommands.release(FIRST_OF_ALICE));
-        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, LedgerCommands.refund(FIRST_OF_ALICE));
+        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, new Money.Release(FIRST_OF_ALICE));
+        cast.refused(LedgerStatus.ESCROW_UNKNOWN, ALICE, new Money.Refund(FIRST_OF_ALICE));
     }
 
     @Test
@@ -117,43 +120,44 @@ class EscrowTest {
     @Test
     void moreCoinsThanAnEscrowHoldsAreRefused() {
         List<Spend> spends = java.util.Collections.nCopies(Escrows.COINS_MAX + 1, spend(1, 0, BOB));
-        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, ALICE, LedgerCommands.hold(spends, DEADLINE_MICROS));
+        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, ALICE, new OpenEscrow(spends, DEADLINE_MICROS));
     }
 
     @Test
     void anEscrowHasOnePayee() {
-        ByteString twoPayees = LedgerCommands.hold(List.of(spend(1, 0, BOB), spend(2, 0, CAROL)), DEADLINE_MICROS);
-        assertEquals(
-                "expected a command of the ledger: expected one payee",
-                cast.does(ALICE, twoPayees).text());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> new OpenEscrow(List.of(spend(1, 0, BOB), spend(2, 0, CAROL)), DEADLINE_MICROS));
     }
 
     @Test
     void aCoinCannotBePromisedTwice() {
         cast.done(ALICE, HOLD);
-        cast.refused(
-                LedgerStatus.COIN_IN_ESCROW, ALICE, LedgerCommands.hold(List.of(spend(1, 0, CAROL)), DEADLINE_MICROS));
+        cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, new OpenEscrow(List.of(spend(1, 0, CAROL)), DEADLINE_MICROS));
         cast.refused(
                 LedgerStatus.COIN_IN_ESCROW,
                 ALICE,
-                LedgerCommands.hold(List.of(spend(2, 0, CAROL), spend(2, 0, CAROL)), DEADLINE_MICROS));
+                new OpenEscrow(List.of(spend(2, 0, CAROL), spend(2, 0, CAROL)), DEADLINE_MICROS));
     }
 
     @Test
     void aCoinInEscrowCannotBeRetired() {
         cast.done(ALICE, HOLD);
-        cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, LedgerCommands.retire(List.of(spend(1, 0, ALICE))));
+        cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, Retire.of(List.of(spend(1, 0, ALICE))));
     }
 
     @Test
     void nothingStaysInEscrowForEver() {
         long latest = Cast.CONFIGURATION.budget().escrowMicros();
-        cast.refused(LedgerStatus.DEADLINE_TOO_FAR, ALICE, LedgerCommands.hold(List.of(spend(1, 0, BOB)), latest + 1));
-        cast.done(ALICE, LedgerCommands.hold(List.of(spend(1, 0, BOB)), latest));
+        cast.refused(LedgerStatus.DEADLINE_TOO_FAR, ALICE, new OpenEscrow(List.of(spend(1, 0, BOB)), latest + 1));
+        cast.done(ALICE, new OpenEscrow(List.of(spend(1, 0, BOB)), latest));
     }
 
     private static List<MacCoin> coins(Cast cast, Identity holder) {
-        return new MacClient(new DirectClient(cast.harness, holder)).coins().join();
+        return new MacClient(new DirectClient(cast.harness, holder))
+                .coins()
+                .join()
+                .orThrow();
     }
 
     /**
@@ -166,11 +170,11 @@ class EscrowTest {
         Cast crowded = new Cast(ServiceHarness.with(
                 Ledger.mount(new LedgerConfiguration(Cast.MINT.id(), 1_000_000, List.of(1L, 100L), budget))));
         Identity dave = ServiceHarness.identity("dave");
-        crowded.done(Cast.MINT, LedgerCommands.mint(1, 1_000, CAROL.id()));
-        crowded.done(Cast.MINT, LedgerCommands.mint(1, 45, dave.id()));
-        crowded.done(Cast.MINT, LedgerCommands.mint(1, 955, ALICE.id()));
+        crowded.done(Cast.MINT, new Mint(1, 1_000, CAROL.id()));
+        crowded.done(Cast.MINT, new Mint(1, 45, dave.id()));
+        crowded.done(Cast.MINT, new Mint(1, 955, ALICE.id()));
         for (int i = 0; i < 50; i++) {
-            crowded.done(CAROL, LedgerCommands.hold(List.of(spend(1 + i, 0, BOB)), DEADLINE_MICROS));
+            crowded.done(CAROL, new OpenEscrow(List.of(spend(1 + i, 0, BOB)), DEADLINE_MICROS));
         }
         int opened = 0;
         Identity key = CAROL;
@@ -189,15 +193,15 @@ class EscrowTest {
             key = next;
         }
         assertEquals(23, opened, "her 950 coins, 41 for each place");
-        ByteString penny = LedgerCommands.hold(List.of(spend(1_001, 0, BOB)), DEADLINE_MICROS);
+        OpenEscrow penny = new OpenEscrow(List.of(spend(1_001, 0, BOB)), DEADLINE_MICROS);
         crowded.done(dave, penny);
         assertEquals(4, crowded.ledger().balance(dave.id()));
-        ByteString another = LedgerCommands.hold(List.of(spend(1_045, 0, BOB)), DEADLINE_MICROS);
+        OpenEscrow another = new OpenEscrow(List.of(spend(1_045, 0, BOB)), DEADLINE_MICROS);
         crowded.refused(LedgerStatus.TOO_MANY_ESCROWS, dave, another);
         assertEquals(
                 "now an escrow locks coins worth 41, which the payer does not have",
                 crowded.does(dave, another).text());
-        crowded.done(dave, LedgerCommands.release(EscrowId.of(new OperationId(dave.id(), 1))));
+        crowded.done(dave, new Money.Release(EscrowId.of(new OperationId(dave.id(), 1))));
         assertEquals(44, crowded.ledger().balance(dave.id()), "the deposit comes back");
         assertEquals(1, crowded.ledger().balance(BOB.id()));
         crowded.harness.advanceTo(DEADLINE_MICROS);
@@ -209,7 +213,7 @@ class EscrowTest {
     void whatIsInEscrowIsStillAtStake() {
         cast.done(ALICE, HOLD);
         assertEquals(20, cast.ledger().stake(ALICE.id()));
-        cast.done(ALICE, LedgerCommands.release(FIRST_OF_ALICE));
+        cast.done(ALICE, new Money.Release(FIRST_OF_ALICE));
         assertEquals(10, cast.ledger().stake(ALICE.id()));
         assertEquals(110, cast.ledger().stake(BOB.id()));
         assertEquals(0, cast.ledger().stake(CAROL.id()));

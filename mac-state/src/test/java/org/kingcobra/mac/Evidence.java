@@ -1,14 +1,15 @@
 package org.kingcobra.mac;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
 import java.util.List;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.mac.wire.HoldReply;
 
 /** What an outsider needs to judge evidence: the group's id and arithmetic. */
 final class Evidence {
@@ -29,12 +30,17 @@ final class Evidence {
         return PaymentSlip.sign(ServiceHarness.groupId(), payer, 0, List.of(spends), deadlineMicros);
     }
 
-    /** The name in the answer to a hold. */
-    static ByteString escrowName(Reply reply) {
-        try {
-            return HoldReply.parseFrom(reply.result()).getEscrow().getName();
-        } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError(e);
-        }
+    /** The escrow in the answer to a hold. */
+    static EscrowId escrow(Reply reply) {
+        return Answer.of(reply, RecordCodec.of(EscrowId.class)).orThrow();
+    }
+
+    /** The evidence in the answer to a slip, which must be that of a double spend. */
+    static DoubleSpend doubleSpend(Reply reply) {
+        return assertInstanceOf(Redeemed.DoubleSpent.class, redeemed(reply)).evidence();
+    }
+
+    static Redeemed redeemed(Reply reply) {
+        return Answer.of(reply, RecordCodec.of(Redeemed.class)).orThrow();
     }
 }

@@ -25,6 +25,8 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.Mint;
 
 /** On a ledger with four places for receipts, which remembers four transactions. */
 class GoodsReceiptTest {
@@ -36,17 +38,17 @@ class GoodsReceiptTest {
     }
 
     private void refused(LedgerStatus status, JointTransaction transaction) {
-        cast.refused(status, CAROL, LedgerCommands.commit(transaction));
+        cast.refused(status, CAROL, new Commit(transaction));
     }
 
     private JointTransaction committed(Part... parts) {
         JointTransaction transaction = signed(parts);
-        cast.done(CAROL, LedgerCommands.commit(transaction));
+        cast.done(CAROL, new Commit(transaction));
         return transaction;
     }
 
     private List<GoodsReceipt> held(Identity who) {
-        return client(who).receipts().join();
+        return client(who).receipts().join().orThrow();
     }
 
     private void forgetTransactions() {
@@ -90,32 +92,33 @@ class GoodsReceiptTest {
         refused(LedgerStatus.ALREADY_COMMITTED, issue);
         cast.harness.advanceTo(DEADLINE);
         refused(LedgerStatus.DEADLINE_PASSED, issue);
-        assertEquals(Outcome.NOT_KNOWN, client(BOB).outcome(issue).join());
+        assertEquals(Outcome.NOT_KNOWN, client(BOB).outcome(issue).join().orThrow());
     }
 
     @Test
     void aForgottenTransactionIsNeverReportedAsAborted() {
-        cast.done(MINT, LedgerCommands.mint(10, 2, ALICE.id()));
+        cast.done(MINT, new Mint(10, 2, ALICE.id()));
         JointTransaction paid = committed(paying(ALICE, spend(1, 0, BOB), 10));
         forgetTransactions();
-        assertEquals(Outcome.NOT_KNOWN, client(ALICE).outcome(paid).join());
+        assertEquals(Outcome.NOT_KNOWN, client(ALICE).outcome(paid).join().orThrow());
         assertEquals(
                 Outcome.PENDING,
                 client(ALICE)
                         .outcome(terms(paying(ALICE, spend(2, 0, BOB), 10)))
-                        .join());
+                        .join()
+                        .orThrow());
     }
 
     @Test
     void aWithdrawalIsAbortedWhateverDeadlinesTheLedgerHasForgotten() {
-        cast.done(MINT, LedgerCommands.mint(10, 1, ALICE.id()));
+        cast.done(MINT, new Mint(10, 1, ALICE.id()));
         JointTransaction withdrawn = terms(paying(ALICE, spend(1, 0, BOB), 10));
         forgetTransactions();
         forgetTransactions();
         committed(paying(ALICE, spend(1, 0, ALICE), 10));
-        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join());
+        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join().orThrow());
         committed(paying(ALICE, spend(1, 1, BOB), 10));
-        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join());
+        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join().orThrow());
     }
 
     @Test
@@ -140,15 +143,15 @@ class GoodsReceiptTest {
 
     @Test
     void freeKeysFillHalfThePlacesAndADepositComesBack() {
-        cast.done(MINT, LedgerCommands.mint(10, 10, ALICE.id()));
+        cast.done(MINT, new Mint(10, 10, ALICE.id()));
         committed(issuing(RICE, BOB, "", 2));
         refused(LedgerStatus.TOO_MANY_RECEIPTS, signed(issuing(RICE, BOB, "", 1)));
         committed(issuing(TEA, CAROL, "", 1));
         assertEquals(40, cast.ledger().balance(ALICE.id()));
         GoodsReceipt tea = held(CAROL).get(0);
         EscrowId deposit = new EscrowId(Ledger.TAG, tea.id().bytes());
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, LedgerCommands.refund(deposit));
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, LedgerCommands.release(deposit));
+        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Refund(deposit));
+        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Release(deposit));
         committed(handing(tea, ALICE));
         cast.harness.advanceTo(DEADLINE);
         assertEquals(100, cast.ledger().balance(ALICE.id()));

@@ -23,11 +23,14 @@ import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 
 /**
  * An owner pays with two devices that know nothing of each other and that crash at any step: before and after a payment is written down,
@@ -102,11 +105,11 @@ class HonestOwnersProperties {
             public CompletableFuture<Reply> submit(int service, ByteString payload) {
                 mayCrash();
                 if (isCalm || random.nextInt(20) > 0) {
-                    Reply reply = ledger.execute(identity.id(), payload);
+                    Reply reply = ledger.execute(identity.id(), new RequestedOperation(service, payload));
                     mayCrash();
                     return CompletableFuture.completedFuture(reply);
                 }
-                late.add(() -> ledger.execute(identity.id(), payload));
+                late.add(() -> ledger.execute(identity.id(), new RequestedOperation(service, payload)));
                 return CompletableFuture.failedFuture(new IllegalStateException("no answer"));
             }
 
@@ -117,7 +120,7 @@ class HonestOwnersProperties {
 
             @Override
             public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-                return submit(HostCommands.TAG, HostCommands.read(service, query));
+                return submit(service, query);
             }
 
             @Override
@@ -160,9 +163,9 @@ class HonestOwnersProperties {
                 open++;
                 while (open > 0) {
                     try {
-                        program.settle().join().forEach(this::note);
+                        program.settle().join().orThrow().forEach(this::note);
                         if (open > 0) {
-                            List<MacCoin> coins = program.coins().join();
+                            List<MacCoin> coins = program.coins().join().orThrow();
                             MacCoin coin = coins.get(random.nextInt(coins.size()));
                             Spend spend = new Spend(coin.id(), coin.hop(), SHOP.id());
                             Moves moves = coin.move(SHOP.id()).join();
@@ -184,7 +187,7 @@ class HonestOwnersProperties {
             /** Sets coins aside, and hands a slip for them to a shop, which may bring it at any time, or never. */
             void handOver() {
                 try {
-                    MacCoin coin = program.coins().join().get(0);
+                    MacCoin coin = program.coins().join().orThrow().get(0);
                     program.setAside(List.of(coin), ledger.nowMicros() + SLIP_MICROS)
                             .join()
                             .value()
@@ -224,12 +227,12 @@ class HonestOwnersProperties {
         }
 
         private Reply redeem(Identity receiver, PaymentSlip slip) {
-            return ledger.execute(receiver.id(), LedgerCommands.redeem(slip));
+            return ledger.execute(receiver.id(), new Redeem(slip));
         }
 
         void run() {
             for (Identity holder : List.of(OWNER, CHEAT)) {
-                assertTrue(ledger.execute(MINT.id(), LedgerCommands.mint(1, COINS, holder.id()))
+                assertTrue(ledger.execute(MINT.id(), new Mint(1, COINS, holder.id()))
                         .isDone());
             }
             List<Device> devices = List.of(new Device(), new Device());
@@ -284,7 +287,7 @@ class HonestOwnersProperties {
         private void giveBack() {
             isCalm = true;
             for (Identity shop : List.of(SHOP, OTHER_SHOP)) {
-                for (MacCoin coin : new MacClient(new Line(shop)).coins().join()) {
+                for (MacCoin coin : new MacClient(new Line(shop)).coins().join().orThrow()) {
                     boolean isPayment = shop.equals(SHOP)
                             && ledger.ledger.path(coin.id()).holders().get(1).equals(OWNER.id());
                     received += isPayment ? 1 : 0;
@@ -306,16 +309,19 @@ class HonestOwnersProperties {
             } else if (way == 2) {
                 redeem(SHOP, Evidence.slip(CHEAT, deadline, elsewhere));
             } else {
-                Reply held = ledger.execute(CHEAT.id(), LedgerCommands.hold(List.of(elsewhere), deadline));
-                EscrowId escrow = new EscrowId(Ledger.TAG, Evidence.escrowName(held));
-                ledger.execute(CHEAT.id(), LedgerCommands.release(escrow));
+                Reply held = ledger.execute(CHEAT.id(), new OpenEscrow(List.of(elsewhere), deadline));
+                EscrowId escrow = Evidence.escrow(held);
+                ledger.execute(CHEAT.id(), new Money.Release(escrow));
             }
-            assertEquals(LedgerStatus.DOUBLE_SPEND, LedgerStatus.of(redeem(OTHER_SHOP, promised)));
+            assertEquals(
+                    CHEAT.id(),
+                    Evidence.doubleSpend(redeem(OTHER_SHOP, promised)).accused());
         }
 
         private MacCoin freeCoinOfTheCheat() {
             isCalm = true;
-            MacCoin coin = new MacClient(new Line(CHEAT)).coins().join().get(0);
+            MacCoin coin =
+                    new MacClient(new Line(CHEAT)).coins().join().orThrow().get(0);
             isCalm = false;
             return coin;
         }

@@ -6,15 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ImmutableList;
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.ledger.HopKind;
 
@@ -25,9 +27,9 @@ class HopReaderTest {
 
     @Test
     void changeIsNoNewMoney() {
-        pure.execute(Cast.MINT.id(), LedgerCommands.mint(100, 1, alice));
+        pure.execute(Cast.MINT.id(), new Mint(100, 1, alice));
         assertEquals(23, pure.ledger.fine(alice, bob, 23, pure.cause(bob)));
-        MoneyFlowGraph<ClientId> graph = MoneyFlowGraph.of(new HopReader(pure.ledger::read));
+        MoneyFlowGraph<ClientId> graph = MoneyFlowGraph.of(new HopReader(pure::read));
         assertEquals(
                 List.of(-100L, 77L, 23L),
                 Stream.of(Cast.MINT.id(), alice, bob).map(graph::storage).toList());
@@ -35,12 +37,12 @@ class HopReaderTest {
 
     @Test
     void aFailedPageIsReadAgainAndLaterHopsAreLeftOut() {
-        pure.execute(Cast.MINT.id(), LedgerCommands.mint(1, HopReader.PAGE_HOPS_MAX, alice));
+        pure.execute(Cast.MINT.id(), new Mint(1, HopReader.PAGE_HOPS_MAX, alice));
         pure.execute(alice, LedgerCommands.transfer(List.of(Cast.spend(7, 0, Cast.BOB))));
         AtomicInteger reads = new AtomicInteger();
-        HopReader reader = new HopReader(query ->
-                reads.incrementAndGet() == 3 ? Reply.refused(HostStatus.TOO_MUCH_WORK) : pure.ledger.read(query));
-        pure.execute(Cast.MINT.id(), LedgerCommands.mint(1, 1, bob));
+        HopReader reader = new HopReader(
+                query -> reads.incrementAndGet() == 3 ? Reply.refused(HostStatus.TOO_MUCH_WORK) : pure.read(query));
+        pure.execute(Cast.MINT.id(), new Mint(1, 1, bob));
         assertThrows(IllegalStateException.class, () -> reader.forEachRemaining(move -> {}));
         assertEquals(
                 List.of(new CoinMove(
@@ -51,20 +53,15 @@ class HopReaderTest {
     @Test
     void queriesBeyondTheLimitsAreRefusedAndOthersArePaidFor() {
         Cast cast = Cast.withThreeCoins();
-        cast.done(Cast.MINT, LedgerCommands.mint(1, 9_000, alice));
-        for (ByteString query : List.of(
-                ByteString.EMPTY,
-                ByteString.copyFromUtf8("?"),
-                HopReader.query(-1, 1),
-                HopReader.query(0, -1),
-                HopReader.query(0, HopReader.PAGE_HOPS_MAX + 1),
-                HopReader.query(9_003, 1),
-                HopReader.query(Long.MAX_VALUE, 2))) {
-            assertFalse(cast.ledger().read(query).isDone());
-        }
+        cast.done(Cast.MINT, new Mint(1, 9_000, alice));
+        assertThrows(IllegalArgumentException.class, () -> new HopsAfter(-1, 1));
+        assertThrows(IllegalArgumentException.class, () -> new HopsAfter(0, -1));
+        assertThrows(IllegalArgumentException.class, () -> new HopsAfter(0, HopReader.PAGE_HOPS_MAX + 1));
+        assertFalse(cast.does(Cast.BOB, new HopsAfter(9_003, 1)).isDone());
+        assertFalse(cast.does(Cast.BOB, new HopsAfter(Long.MAX_VALUE, 2)).isDone());
         assertTrue(cast.harness
                 .unwrap(ReplicaHost.class)
-                .read(Ledger.TAG, HopReader.query(8_003, 1_000))
+                .read(NamedRequest.TAG, NamedRequest.payloadOf(new HopsAfter(8_003, 1_000)))
                 .isDone());
         assertTrue(cast.harness.unwrap(ReplicaHost.class).readSteps() > 90_000);
     }

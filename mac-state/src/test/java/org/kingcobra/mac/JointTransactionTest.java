@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
@@ -37,7 +38,9 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.JointTransaction.Payment;
-import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.wire.SignedTransaction;
 
 class JointTransactionTest {
@@ -55,11 +58,11 @@ class JointTransactionTest {
     }
 
     private void refused(LedgerStatus status, JointTransaction transaction) {
-        cast.refused(status, CAROL, LedgerCommands.commit(transaction));
+        cast.refused(status, CAROL, new Commit(transaction));
     }
 
     private static MacCoin firstCoin(MacClient client) {
-        return client.coins().join().get(0);
+        return client.coins().join().orThrow().get(0);
     }
 
     @Test
@@ -84,15 +87,17 @@ class JointTransactionTest {
                     sent(buying.propose("order 1", tomorrow)).and(selling.propose("invoice 1", tomorrow));
             JointTransaction sale = buying.sign(sent(selling.sign(terms, ALICE)), BOB);
             group.crash(3);
-            assertEquals(Outcome.PENDING, seller.outcome(terms).join());
+            assertEquals(Outcome.PENDING, seller.outcome(terms).join().orThrow());
             List.of(buyer.commit(sale), seller.commit(sent(sale)))
                     .forEach(race -> race.join().orThrow());
-            assertEquals(Outcome.COMMITTED, seller.outcome(terms).join());
-            assertEquals(100, mint.balance(ALICE.id()).join());
-            assertEquals(10, mint.balance(BOB.id()).join());
+            assertEquals(Outcome.COMMITTED, seller.outcome(terms).join().orThrow());
+            assertEquals(100, mint.balance(ALICE.id()).join().orThrow());
+            assertEquals(10, mint.balance(BOB.id()).join().orThrow());
             assertEquals(
                     List.of(tea),
-                    buyer.receipts().join().stream().map(GoodsReceipt::goods).toList());
+                    buyer.receipts().join().orThrow().stream()
+                            .map(GoodsReceipt::goods)
+                            .toList());
             assertEquals(
                     List.of(BOB.id(), ALICE.id()),
                     mint.trail(new CoinId(1), 0).join().orThrow().holders());
@@ -110,7 +115,7 @@ class JointTransactionTest {
                 .withSignaturesOf(three.and(two).and(one).signUnchecked(BOB));
         assertEquals(List.of(CAROL.id()), ring.missingSigners());
         refused(LedgerStatus.SIGNATURE_MISSING, ring);
-        cast.done(MINT, LedgerCommands.commit(ring.signUnchecked(CAROL)));
+        cast.done(MINT, new Commit(ring.signUnchecked(CAROL)));
         assertEquals(100, cast.ledger().balance(CAROL.id()));
     }
 
@@ -133,12 +138,7 @@ class JointTransactionTest {
         for (int at = 0; at < bytes.size(); at++) {
             byte[] changed = bytes.toByteArray();
             changed[at] ^= 1;
-            Reply reply = cast.does(
-                    BOB,
-                    LedgerCommand.newBuilder()
-                            .setCommit(ByteString.copyFrom(changed))
-                            .build()
-                            .toByteString());
+            Reply reply = cast.does(BOB, new Commit(ByteString.copyFrom(changed)));
             assertFalse(reply.effective(), "byte " + at);
         }
         assertEquals(List.of(), cast.harness.failures());
@@ -154,7 +154,10 @@ class JointTransactionTest {
                 .getSignatures(SWAP.signers().indexOf(BOB.id()));
         refused(
                 LedgerStatus.SIGNATURE_MISSING,
-                new JointTransaction(SWAP.ledger(), List.of(BOB_PAYS), List.of(signature)));
+                new JointTransaction(
+                        JointTransaction.ledgerId(ServiceHarness.groupId(), Ledger.NAME),
+                        List.of(BOB_PAYS),
+                        List.of(signature)));
     }
 
     @Test
@@ -173,14 +176,14 @@ class JointTransactionTest {
         JointTransaction late = signed(ALICE_PAYS, new Part(BOB.id(), "", EXPIRY, BOB_PAYS.payments(), List.of()));
         cast.harness.advanceTo(DEADLINE);
         refused(LedgerStatus.DEADLINE_PASSED, late);
-        assertEquals(Outcome.ABORTED, alice.outcome(late).join());
+        assertEquals(Outcome.ABORTED, alice.outcome(late).join().orThrow());
     }
 
     @Test
     void aSignerWhoSpendsElsewhereAbortsAndIsNotAccused() {
         firstCoin(alice).move(BOB.id()).join();
         refused(LedgerStatus.HOP_GONE_BY, SWAP);
-        assertEquals(Outcome.ABORTED, bob.outcome(SWAP).join());
+        assertEquals(Outcome.ABORTED, bob.outcome(SWAP).join().orThrow());
         assertEquals(List.of(), above.heard());
     }
 
@@ -191,18 +194,15 @@ class JointTransactionTest {
                 .orThrow()
                 .payTo(CAROL.id(), ALICE);
         refused(LedgerStatus.COIN_IN_ESCROW, SWAP);
-        assertEquals(LedgerStatus.DONE, client(CAROL).redeem(slip).join().status());
+        assertTrue(client(CAROL).redeem(slip).join().orThrow().isPaid());
         assertEquals(List.of(), above.heard());
     }
 
     @Test
     void aCheatCannotHideADoubleSpendInAJointTransaction() {
         bob.commit(SWAP).join().orThrow();
-        DoubleSpend evidence = client(CAROL)
-                .redeem(Evidence.slip(ALICE, DEADLINE, spend(1, 0, CAROL)))
-                .join()
-                .evidence()
-                .orElseThrow();
+        DoubleSpend evidence =
+                Evidence.doubleSpend(cast.does(CAROL, new Redeem(Evidence.slip(ALICE, DEADLINE, spend(1, 0, CAROL)))));
         assertEquals(ALICE.id(), evidence.accused());
         assertEquals("", Evidence.reasonAgainst(evidence));
     }
@@ -241,20 +241,22 @@ class JointTransactionTest {
     @Test
     void theSenderPaysForSignaturesThatFail() {
         List<Reply> replies = cast.harness.executeTogether(
-                CAROL, Ledger.TAG, Collections.nCopies(200, LedgerCommands.commit(terms(ALICE_PAYS, BOB_PAYS))));
+                CAROL,
+                NamedRequest.TAG,
+                Collections.nCopies(200, NamedRequest.payloadOf(new Commit(terms(ALICE_PAYS, BOB_PAYS)))));
         assertTrue(replies.get(0).is(LedgerStatus.SIGNATURE_MISSING));
         assertTrue(replies.get(128).is(HostStatus.AHEAD));
     }
 
     @Test
     void theLargestTransactionCommits() {
-        cast.done(MINT, LedgerCommands.mint(1, JointTransaction.COINS_MAX, ALICE.id()));
+        cast.done(MINT, new Mint(1, JointTransaction.COINS_MAX, ALICE.id()));
         List<Payment> payments = IntStream.range(4, 4 + JointTransaction.COINS_MAX)
                 .mapToObj(coin -> new Payment(spend(coin, 0, CAROL), 1))
                 .toList();
         cast.done(
                 BOB,
-                LedgerCommands.commit(signed(
+                new Commit(signed(
                         new Part(ALICE.id(), "", DEADLINE, payments, List.of()),
                         issuing(RICE, CAROL, "", JointTransaction.RECEIPTS_MAX))));
         assertEquals(JointTransaction.COINS_MAX, cast.ledger().balance(CAROL.id()));

@@ -15,6 +15,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.lifecycle.AfterContainer;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 
 class LedgerProperties {
     static final int STEPS = 1_000;
@@ -71,8 +72,8 @@ class LedgerProperties {
         assertEquals(List.of(), restored.ledger.audit());
         ClientId who = Cast.ALICE.id();
         assertEquals(
-                one.ledger.execute(who, LedgerCommands.trail(new CoinId(1), 0)),
-                restored.execute(who, LedgerCommands.trail(new CoinId(1), 0)));
+                one.ledger.execute(who, new TrailOf(new CoinId(1), 0)),
+                restored.execute(who, new TrailOf(new CoinId(1), 0)));
     }
 
     @Provide

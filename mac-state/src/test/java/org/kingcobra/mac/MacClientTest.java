@@ -15,6 +15,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Retire;
 
 class MacClientTest {
     private final Cast cast = Cast.withThreeCoins();
@@ -27,7 +30,7 @@ class MacClientTest {
 
     @Test
     void aCoinThatWasMovedCannotBeTouchedAgain() {
-        MacCoin coin = alice.coins().join().get(0);
+        MacCoin coin = alice.coins().join().orThrow().get(0);
         assertTrue(coin.move(BOB.id()).join().allDone());
         assertThrows(IllegalStateException.class, () -> coin.move(CAROL.id()));
         assertThrows(IllegalStateException.class, () -> coin.move(BOB.id()));
@@ -37,28 +40,30 @@ class MacClientTest {
 
     @Test
     void theReceiverTakesTheCoinInHand() {
-        alice.coins().join().get(0).move(BOB.id()).join();
-        MacCoin received = bob.receive(new CoinId(1)).join().orElseThrow();
+        alice.coins().join().orThrow().get(0).move(BOB.id()).join();
+        MacCoin received = bob.receive(new CoinId(1)).join().orThrow();
         assertEquals(1, received.hop());
         assertEquals(10, received.denomination());
-        assertEquals(Optional.empty(), alice.receive(new CoinId(1)).join());
-        assertEquals(Optional.empty(), alice.receive(new CoinId(99)).join());
+        assertEquals(
+                LedgerStatus.NOT_THE_OWNER, alice.receive(new CoinId(1)).join().status());
+        assertEquals(
+                LedgerStatus.COIN_UNKNOWN, alice.receive(new CoinId(99)).join().status());
     }
 
     @Test
     void aTransactionPaysWithChange() {
-        MacCoin note = bob.coins().join().get(0);
-        MacCoin change = alice.coins().join().get(0);
+        MacCoin note = bob.coins().join().orThrow().get(0);
+        MacCoin change = alice.coins().join().orThrow().get(0);
         Moves moves = bob.transaction().pay(note, ALICE.id()).submit().join();
         assertTrue(moves.allDone());
         assertTrue(alice.transaction().pay(change, BOB.id()).submit().join().allDone());
-        assertEquals(110, alice.balance(ALICE.id()).join());
+        assertEquals(110, alice.balance(ALICE.id()).join().orThrow());
     }
 
     @Test
     void aTransactionThatFailsGivesTheCoinsBackThatDidNotMove() {
-        List<MacCoin> coins = alice.coins().join();
-        cast.done(ALICE, LedgerCommands.retire(List.of(spend(2, 0, ALICE))));
+        List<MacCoin> coins = alice.coins().join().orThrow();
+        cast.done(ALICE, Retire.of(List.of(spend(2, 0, ALICE))));
         Moves moves = alice.transaction()
                 .pay(coins.get(1), BOB.id())
                 .pay(coins.get(0), BOB.id())
@@ -68,13 +73,13 @@ class MacClientTest {
         assertEquals(List.of(), moves.inHand());
         assertEquals(
                 List.of(new CoinId(1)),
-                alice.coins().join().stream().map(MacCoin::id).toList());
+                alice.coins().join().orThrow().stream().map(MacCoin::id).toList());
     }
 
     @Test
     void aCancelledTransactionLeavesTheCoinsInHand() {
         MacTransaction transaction =
-                alice.transaction().pay(alice.coins().join().get(0), BOB.id());
+                alice.transaction().pay(alice.coins().join().orThrow().get(0), BOB.id());
         MacCoin coin = transaction.cancel().get(0);
         assertThrows(IllegalStateException.class, transaction::submit);
         assertTrue(coin.move(CAROL.id()).join().allDone());
@@ -82,8 +87,8 @@ class MacClientTest {
 
     @Test
     void aBatchMovesEachCoinForItself() {
-        List<MacCoin> coins = alice.coins().join();
-        cast.done(ALICE, LedgerCommands.hold(List.of(spend(1, 0, CAROL)), 1_000));
+        List<MacCoin> coins = alice.coins().join().orThrow();
+        cast.done(ALICE, new OpenEscrow(List.of(spend(1, 0, CAROL)), 1_000));
         Moves moves = alice.transaction()
                 .pay(coins.get(0), BOB.id())
                 .pay(coins.get(1), CAROL.id())
@@ -95,8 +100,8 @@ class MacClientTest {
 
     @Test
     void aCoinThatWasRefusedCanGoToAnybodyElse() {
-        MacCoin coin = alice.coins().join().get(0);
-        cast.done(ALICE, LedgerCommands.hold(List.of(spend(1, 0, CAROL)), 1_000));
+        MacCoin coin = alice.coins().join().orThrow().get(0);
+        cast.done(ALICE, new OpenEscrow(List.of(spend(1, 0, CAROL)), 1_000));
         MacCoin again = coin.move(BOB.id()).join().inHand().get(0);
         cast.harness.advanceTo(1_000);
         assertTrue(again.move(CAROL.id()).join().allDone());
@@ -105,8 +110,8 @@ class MacClientTest {
     @Test
     void twoDevicesOfOneOwnerPayWithOneCoinAndExactlyOneWins() {
         MacClient otherDevice = purse(ALICE);
-        MacCoin here = alice.coins().join().get(0);
-        MacCoin there = otherDevice.coins().join().get(0);
+        MacCoin here = alice.coins().join().orThrow().get(0);
+        MacCoin there = otherDevice.coins().join().orThrow().get(0);
         assertEquals(List.of(LedgerStatus.DONE), here.move(BOB.id()).join().statuses());
         assertEquals(
                 List.of(LedgerStatus.HOP_GONE_BY), there.move(CAROL.id()).join().statuses());
@@ -115,7 +120,7 @@ class MacClientTest {
 
     @Test
     void anEscrowIsHeldReleasedAndRefunded() {
-        List<MacCoin> coins = alice.coins().join();
+        List<MacCoin> coins = alice.coins().join().orThrow();
         EscrowId one = alice.hold(List.of(coins.get(0)), BOB.id(), 1_000)
                 .join()
                 .value()
@@ -124,9 +129,9 @@ class MacClientTest {
                 .join()
                 .value()
                 .orElseThrow();
-        assertEquals(LedgerStatus.DONE, alice.release(one).join());
-        assertEquals(LedgerStatus.DONE, bob.refund(other).join());
-        assertEquals(110, bob.balance(BOB.id()).join());
+        alice.release(one).join().orThrow();
+        bob.refund(other).join().orThrow();
+        assertEquals(110, bob.balance(BOB.id()).join().orThrow());
     }
 
     @Test
@@ -135,9 +140,10 @@ class MacClientTest {
         assertEquals(Optional.of(new CoinId(4)), minted.value());
         assertEquals(
                 LedgerStatus.NOT_THE_MINT, alice.mint(1, 3, ALICE.id()).join().status());
-        alice.receive(new CoinId(4)).join().orElseThrow().retire().join();
+        alice.receive(new CoinId(4)).join().orThrow().retire().join();
         bob.reap().join();
-        assertEquals(new Supply(1_000_000, 123, 122, 0, 1, 1), bob.supply().join());
+        assertEquals(
+                new Supply(1_000_000, 123, 122, 0, 1, 1), bob.supply().join().orThrow());
     }
 
     @Test
@@ -150,7 +156,7 @@ class MacClientTest {
 
     @Test
     void aTrailIsProvedToWhoBelievesTheStateRoot() {
-        alice.coins().join().get(0).move(BOB.id()).join();
+        alice.coins().join().orThrow().get(0).move(BOB.id()).join();
         TrailProof proof = bob.trailProof(new CoinId(1), 0).join().value().orElseThrow();
         var stateRoot = cast.harness.stateRoots().get(Ledger.NAME);
         assertEquals("", proof.reasonAgainst(new CoinId(1), Objects.requireNonNull(stateRoot)));
@@ -158,11 +164,16 @@ class MacClientTest {
 
     @Test
     void manyCoinsComeInPages() {
-        cast.done(MINT, LedgerCommands.mint(1, 2 * LedgerQueries.ASKED_MAX + 5, CAROL.id()));
+        cast.done(MINT, new Mint(1, 2 * LedgerQueries.ASKED_MAX + 5, CAROL.id()));
         assertEquals(
-                2 * LedgerQueries.ASKED_MAX + 5, purse(CAROL).coins().join().size());
+                2 * LedgerQueries.ASKED_MAX + 5,
+                purse(CAROL).coins().join().orThrow().size());
         assertEquals(
                 2 * LedgerQueries.ASKED_MAX,
-                purse(CAROL).coinsWorth(LedgerQueries.ASKED_MAX + 1).join().size());
+                purse(CAROL)
+                        .coinsWorth(LedgerQueries.ASKED_MAX + 1)
+                        .join()
+                        .orThrow()
+                        .size());
     }
 }

@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Retire;
 
 class MintTest {
     private final Cast cast = Cast.withThreeCoins();
@@ -18,39 +21,38 @@ class MintTest {
     @Test
     void serialNumbersAreConsecutive() {
         assertEquals(3, cast.ledger().supply().minted() / 40);
-        cast.done(MINT, LedgerCommands.mint(1, 5, BOB.id(), 4));
+        cast.done(MINT, new Mint(1, 5, BOB.id(), 4));
         assertEquals(1, cast.ledger().value(new CoinId(8)));
         assertEquals(0, cast.ledger().value(new CoinId(9)));
     }
 
     @Test
     void onlyTheMintMints() {
-        cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, LedgerCommands.mint(7, 0, ALICE.id(), 99));
+        cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, new Mint(7, 0, ALICE.id(), 99));
     }
 
     @Test
     void noCoinsOrTooManyAreRefused() {
-        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, LedgerCommands.mint(7, 0, ALICE.id()));
-        cast.refused(
-                LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, LedgerCommands.mint(1, Minting.COINS_MAX + 1, ALICE.id()));
+        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, new Mint(7, 0, ALICE.id()));
+        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, new Mint(1, Minting.COINS_MAX + 1, ALICE.id()));
     }
 
     @Test
     void aDenominationThatTheLedgerWasNotFoundedWithIsRefused() {
-        cast.refused(LedgerStatus.DENOMINATION_UNKNOWN, MINT, LedgerCommands.mint(7, 1, ALICE.id(), 1));
+        cast.refused(LedgerStatus.DENOMINATION_UNKNOWN, MINT, new Mint(7, 1, ALICE.id(), 1));
     }
 
     @Test
     void aSerialNumberIsNeverGivenTwiceNotEvenThatOfAReapedCoin() {
-        cast.done(ALICE, LedgerCommands.retire(List.of(spend(1, 0, ALICE))));
-        cast.done(BOB, LedgerCommands.reap());
-        cast.refused(LedgerStatus.SERIAL_ALREADY_MINTED, MINT, LedgerCommands.mint(10, 1, ALICE.id(), 1));
+        cast.done(ALICE, Retire.of(List.of(spend(1, 0, ALICE))));
+        cast.done(BOB, new Reap());
+        cast.refused(LedgerStatus.SERIAL_ALREADY_MINTED, MINT, new Mint(10, 1, ALICE.id(), 1));
     }
 
     @Test
     void theReaperComesUnaskedWithinItsInterval() {
         cast.harness.advanceTo(1);
-        cast.done(ALICE, LedgerCommands.retire(List.of(Cast.spend(1, 0, ALICE))));
+        cast.done(ALICE, Retire.of(List.of(Cast.spend(1, 0, ALICE))));
         assertEquals(0, cast.ledger().supply().reaped());
         cast.harness.advanceTo(1 + Reaper.INTERVAL_MICROS);
         assertEquals(10, cast.ledger().supply().reaped());
@@ -58,17 +60,17 @@ class MintTest {
 
     @Test
     void serialNumbersCannotBeSkipped() {
-        cast.refused(LedgerStatus.SERIAL_NOT_NEXT, MINT, LedgerCommands.mint(10, 1, ALICE.id(), 5));
+        cast.refused(LedgerStatus.SERIAL_NOT_NEXT, MINT, new Mint(10, 1, ALICE.id(), 5));
     }
 
     @Test
     void theSupplyCapHoldsUntilCoinsAreRetired() {
         LedgerConfiguration capped = new LedgerConfiguration(MINT.id(), 30, List.of(10L));
         Cast small = new Cast(ServiceHarness.with(Ledger.mount(capped)));
-        small.done(MINT, LedgerCommands.mint(10, 3, ALICE.id()));
-        small.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, LedgerCommands.mint(10, 1, ALICE.id()));
-        small.done(ALICE, LedgerCommands.retire(List.of(spend(2, 0, ALICE))));
-        small.done(MINT, LedgerCommands.mint(10, 1, ALICE.id(), 4));
+        small.done(MINT, new Mint(10, 3, ALICE.id()));
+        small.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(10, 1, ALICE.id()));
+        small.done(ALICE, Retire.of(List.of(spend(2, 0, ALICE))));
+        small.done(MINT, new Mint(10, 1, ALICE.id(), 4));
     }
 
     @Test
@@ -76,11 +78,8 @@ class MintTest {
         long most = LedgerConfiguration.DENOMINATION_MAX;
         LedgerConfiguration huge = new LedgerConfiguration(MINT.id(), Long.MAX_VALUE, List.of(most));
         Cast rich = new Cast(ServiceHarness.with(Ledger.mount(huge)));
-        rich.refused(
-                LedgerStatus.SUPPLY_CAP_EXCEEDED,
-                MINT,
-                LedgerCommands.mint(most, SpendColumns.COINS_MAX + 1, ALICE.id()));
-        rich.done(MINT, LedgerCommands.mint(most, SpendColumns.COINS_MAX, ALICE.id()));
+        rich.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(most, SpendColumns.COINS_MAX + 1, ALICE.id()));
+        rich.done(MINT, new Mint(most, SpendColumns.COINS_MAX, ALICE.id()));
     }
 
     @Test

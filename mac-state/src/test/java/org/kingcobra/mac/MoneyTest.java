@@ -24,6 +24,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.ledger.HopKind;
 
 /** A typed service moves its client's coins. Alice holds coins 1 and 2 of 10, and Bob coin 3 of 100. */
@@ -117,9 +119,9 @@ class MoneyTest {
 
     @Test
     void manySmallCoinsDoNotHideALargeOne() {
-        cast.done(MINT, LedgerCommands.mint(1, 9_000, CAROL.id()));
+        cast.done(MINT, new Mint(1, 9_000, CAROL.id()));
         refused(LedgerStatus.AMOUNT_NOT_PAYABLE, () -> viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)));
-        cast.done(MINT, LedgerCommands.mint(100, 1, CAROL.id()));
+        cast.done(MINT, new Mint(100, 1, CAROL.id()));
         assertEquals(4_051, viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)).size());
     }
 
@@ -160,7 +162,7 @@ class MoneyTest {
                 PaymentSlip.sign(ServiceHarness.groupId(), BOB, 0, List.of(spend(3, 0, ALICE)), Long.MAX_VALUE);
         viaShop(BOB, new Money.Pay(CAROL.id(), 100));
         assertEquals(Optional.of(CAROL.id()), cast.ledger().owner(new CoinId(3)));
-        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, LedgerCommands.redeem(slip));
+        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, new Redeem(slip));
         cast.refused(LedgerStatus.HOP_GONE_BY, BOB, LedgerCommands.transfer(List.of(spend(3, 0, CAROL))));
     }
 }

@@ -8,14 +8,12 @@ import static org.kingcobra.mac.Cast.MINT;
 
 import com.google.common.math.Stats;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.Mint;
+import org.kingcobra.mac.LedgerCommands.Mint;
 
 class ProofOfWorkTest {
     private static final ProofOfWork FF = new ProofOfWork(2);
@@ -41,27 +39,18 @@ class ProofOfWorkTest {
     }
 
     @Test
-    void workIsNeededForEachCoinAndReplacesNoKey() throws InvalidProtocolBufferException {
+    void workIsNeededForEachCoinAndReplacesNoKey() {
         Cast cast = new Cast(ServiceHarness.with(Ledger.mount(Cast.CONFIGURATION.with(FF))));
-        ByteString proved = FF.mintCommand(ServiceHarness.groupId(), new CoinId(1), 10, 3, ALICE.id());
-        Mint mint = LedgerCommand.parseFrom(proved).getMint();
+        Mint proved = FF.mintCommand(ServiceHarness.groupId(), new CoinId(1), 10, 3, ALICE.id());
+        ByteString nonces = proved.nonces();
         cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, proved);
-        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, LedgerCommands.mint(10, 3, ALICE.id()));
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 3, ALICE.id()));
         cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, FF.mintCommand(Digest.ZERO, new CoinId(1), 10, 3, ALICE.id()));
-        cast.refused(
-                LedgerStatus.WORK_NOT_PROVED, MINT, command(mint.toBuilder().setDenomination(100)));
-        cast.refused(
-                LedgerStatus.WORK_NOT_PROVED,
-                MINT,
-                command(mint.toBuilder().setCount(6).setNonces(mint.getNonces().concat(mint.getNonces()))));
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(100, 3, ALICE.id(), 1, nonces));
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 6, ALICE.id(), 1, nonces.concat(nonces)));
         cast.done(MINT, proved);
-        cast.refused(
-                LedgerStatus.WORK_NOT_PROVED, MINT, command(mint.toBuilder().clearFirstSerial()));
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 3, ALICE.id(), 0, nonces));
         MacClient restored = new MacClient(new DirectClient(cast.harness.restoredCopy(), MINT));
         assertEquals(new CoinId(4), restored.mint(1, 2, BOB.id(), FF).join().orThrow());
-    }
-
-    private static ByteString command(Mint.Builder mint) {
-        return LedgerCommand.newBuilder().setMint(mint).build().toByteString();
     }
 }

@@ -6,10 +6,16 @@ import java.util.List;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Dispatcher;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -63,12 +69,38 @@ final class PureLedger {
         this.rules = rules;
         dispatcher = Services.define(space, service -> new Ledger(configuration, service, rules));
         ledger = (Ledger) dispatcher.implementation();
+        space.enter(Mount.FIRST_VERSION, space.seal());
         journal.commit();
     }
 
-    Reply execute(ClientId who, ByteString command) {
+    Reply execute(ClientId who, ByteString transfer) {
+        return execute(who, new RequestedOperation(Ledger.TAG, transfer));
+    }
+
+    Reply execute(ClientId who, Request<?> request) {
+        return execute(who, RequestedOperation.of(request));
+    }
+
+    Reply read(ByteString query) {
+        return execute(Cast.MINT.id(), new RequestedOperation(NamedRequest.TAG, query));
+    }
+
+    private Reply apply(int service, Ordered command) {
+        try {
+            return service == Ledger.TAG
+                    ? dispatcher.apply(command, alone)
+                    : NamedRequest.decode(command.payload())
+                            .filter(request -> dispatcher.handles(request.name()))
+                            .map(request -> dispatcher.call(request, command, alone))
+                            .orElse(Reply.refused(HostStatus.UNKNOWN_REQUEST));
+        } catch (RefusedException e) {
+            return e.reply();
+        }
+    }
+
+    Reply execute(ClientId who, RequestedOperation operation) {
         int mark = journal.mark();
-        Reply reply = ledger.apply(ordered(who, command), alone);
+        Reply reply = apply(operation.service(), ordered(who, operation.payload()));
         if (!reply.effective()) {
             journal.undoTo(mark);
         }

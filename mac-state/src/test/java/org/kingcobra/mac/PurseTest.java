@@ -74,11 +74,13 @@ class PurseTest {
     @Test
     void allWhoPayWithOneClientShareItsPurse() {
         Client shop = program();
-        MacCoin inOne = new MacClient(shop).coins().join().get(0);
-        MacCoin inTwo = new MacClient(shop).coins().join().get(0);
+        MacCoin inOne = new MacClient(shop).coins().join().orThrow().get(0);
+        MacCoin inTwo = new MacClient(shop).coins().join().orThrow().get(0);
         Purse.of(shop).take(List.of(inOne.id()), "an order that has no answer yet");
         assertThrows(IllegalStateException.class, () -> inTwo.move(BOB.id()));
-        assertEquals(new CoinId(2), new MacClient(shop).coins().join().get(0).id());
+        assertEquals(
+                new CoinId(2),
+                new MacClient(shop).coins().join().orThrow().get(0).id());
         Purse.of(shop).release(List.of(inOne.id()), "an order that has no answer yet");
         assertTrue(inOne.move(BOB.id()).join().allDone());
     }
@@ -90,8 +92,8 @@ class PurseTest {
         Client restarted = program();
         Purse.open(restarted, disk);
         MacClient alice = new MacClient(restarted);
-        assertEquals(List.of(), alice.coins().join());
-        Settled settled = alice.settle().join().get(0);
+        assertEquals(List.of(), alice.coins().join().orThrow());
+        Settled settled = alice.settle().join().orThrow().get(0);
         assertEquals(List.of(spend(1, 0, BOB), spend(2, 0, CAROL)), settled.spends());
         assertEquals(Outcome.PAID, settled.outcome());
         assertEquals(10, cast.ledger().balance(CAROL.id()));
@@ -104,6 +106,7 @@ class PurseTest {
         assertTrue(new MacClient(client)
                 .coins()
                 .join()
+                .orThrow()
                 .get(0)
                 .move(BOB.id())
                 .join()
@@ -113,8 +116,8 @@ class PurseTest {
         MacClient alice = new MacClient(restarted);
         assertEquals(
                 List.of(new Settled(List.of(spend(1, 0, BOB)), List.of(LedgerStatus.ALREADY_TRANSFERRED))),
-                alice.settle().join());
-        assertEquals(List.of(), alice.settle().join());
+                alice.settle().join().orThrow());
+        assertEquals(List.of(), alice.settle().join().orThrow());
         assertEquals(10, cast.ledger().balance(ALICE.id()));
     }
 
@@ -123,7 +126,7 @@ class PurseTest {
     void aPaymentThatTheLedgerNoLongerKnowsIsNotReportedAsNotPaid() {
         Client client = program();
         Purse.open(client, disk);
-        MacCoin coin = new MacClient(client).coins().join().get(0);
+        MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
         assertTrue(coin.move(BOB.id()).join().allDone());
         for (int hop = 1; hop <= TransferRule.LOOKED_BACK_MAX; hop++) {
             if (hop % 200 == 1) {
@@ -136,7 +139,7 @@ class PurseTest {
         }
         Client restarted = program();
         Purse.open(restarted, disk);
-        Settled settled = new MacClient(restarted).settle().join().get(0);
+        Settled settled = new MacClient(restarted).settle().join().orThrow().get(0);
         assertEquals(List.of(LedgerStatus.HOP_TOO_LONG_AGO), settled.statuses());
         assertEquals(Outcome.NOT_KNOWN, settled.outcome());
     }
@@ -168,16 +171,16 @@ class PurseTest {
         DirectClient client = program();
         Purse.open(client, disk);
         MacClient alice = new MacClient(client);
-        List<MacCoin> coins = alice.coins().join();
+        List<MacCoin> coins = alice.coins().join().orThrow();
         client.refusal = Optional.of(reason);
         assertSame(
                 reason, assertThrows(RuntimeException.class, () -> coins.get(0).move(BOB.id())));
-        assertEquals(2, alice.coins().join().size());
+        assertEquals(2, alice.coins().join().orThrow().size());
         assertTrue(coins.get(1).move(CAROL.id()).join().allDone());
-        assertEquals(List.of(), alice.settle().join());
+        assertEquals(List.of(), alice.settle().join().orThrow());
         Client restarted = program();
         Purse.open(restarted, disk);
-        new MacClient(restarted).settle().join();
+        new MacClient(restarted).settle().join().orThrow();
         assertEquals(100, cast.ledger().balance(BOB.id()));
         assertEquals(10, cast.ledger().balance(ALICE.id()));
     }
@@ -186,10 +189,10 @@ class PurseTest {
     void coinsOfAnEscrowThatWasNeverAskedForAreFree() {
         DirectClient client = program();
         MacClient alice = new MacClient(client);
-        List<MacCoin> coins = alice.coins().join();
+        List<MacCoin> coins = alice.coins().join().orThrow();
         client.refusal = Optional.of(new GroupStoppedException("three replicas have stopped"));
         assertThrows(GroupStoppedException.class, () -> alice.hold(coins, BOB.id(), 5_000_000));
-        assertEquals(2, alice.coins().join().size());
+        assertEquals(2, alice.coins().join().orThrow().size());
     }
 
     static List<RuntimeException> theOutcomeIsOpen() {
@@ -207,17 +210,18 @@ class PurseTest {
         DirectClient client = program();
         Purse.open(client, disk);
         MacClient alice = new MacClient(client);
-        MacCoin coin = alice.coins().join().get(0);
+        MacCoin coin = alice.coins().join().orThrow().get(0);
         client.loss = Optional.of(reason);
         CompletableFuture<Moves> payment = coin.move(BOB.id());
         assertThrows(CompletionException.class, payment::join);
-        assertEquals(1, alice.coins().join().size());
+        assertEquals(1, alice.coins().join().orThrow().size());
         client.refusal = Optional.of(new NotSentException("no room")); // it may have been sent before
         assertThrows(NotSentException.class, alice::settle);
         Client restarted = program();
         Purse.open(restarted, disk);
         assertEquals(
-                Outcome.PAID, new MacClient(restarted).settle().join().get(0).outcome());
+                Outcome.PAID,
+                new MacClient(restarted).settle().join().orThrow().get(0).outcome());
         assertEquals(110, cast.ledger().balance(BOB.id()));
     }
 
@@ -226,12 +230,12 @@ class PurseTest {
     void aPaymentThatWasExecutedIsOverThoughItsResultIsForgotten() {
         DirectClient client = program();
         MacClient alice = new MacClient(client);
-        MacCoin coin = alice.coins().join().get(0);
+        MacCoin coin = alice.coins().join().orThrow().get(0);
         client.loss = Optional.of(new ResultForgottenException(new OperationId(ALICE.id(), 1), false));
         CompletableFuture<Moves> payment = coin.move(BOB.id());
         assertThrows(CompletionException.class, payment::join);
-        assertEquals(2, alice.coins().join().size());
-        assertEquals(List.of(), alice.settle().join());
+        assertEquals(2, alice.coins().join().orThrow().size());
+        assertEquals(List.of(), alice.settle().join().orThrow());
     }
 
     /** Then it cannot be promised that the payment is never made. */
@@ -240,12 +244,12 @@ class PurseTest {
         DirectClient client = program();
         Purse.open(client, disk);
         MacClient alice = new MacClient(client);
-        MacCoin coin = alice.coins().join().get(0);
+        MacCoin coin = alice.coins().join().orThrow().get(0);
         disk.entriesMax = 1;
         client.refusal = Optional.of(new NotSentException("no room"));
         assertThrows(UncheckedIOException.class, () -> coin.move(BOB.id()));
-        assertEquals(1, alice.coins().join().size());
-        assertEquals(Outcome.PAID, alice.settle().join().get(0).outcome());
+        assertEquals(1, alice.coins().join().orThrow().size());
+        assertEquals(Outcome.PAID, alice.settle().join().orThrow().get(0).outcome());
     }
 
     @Test
@@ -253,7 +257,7 @@ class PurseTest {
         DirectClient client = program();
         try (ClientFolder memory = ClientFolder.in(folder)) {
             Purse.open(client, memory);
-            MacCoin coin = new MacClient(client).coins().join().get(0);
+            MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
             client.loss = Optional.of(new GroupClosedException());
             assertThrows(CompletionException.class, coin.move(BOB.id())::join);
         }
@@ -262,7 +266,7 @@ class PurseTest {
             Purse.open(restarted, memory);
             assertEquals(
                     Outcome.PAID,
-                    new MacClient(restarted).settle().join().get(0).outcome());
+                    new MacClient(restarted).settle().join().orThrow().get(0).outcome());
         }
         assertEquals(110, cast.ledger().balance(BOB.id()));
     }
@@ -278,7 +282,7 @@ class PurseTest {
         Client restarted = program();
         try (ClientFolder memory = ClientFolder.in(folder)) {
             assertRefused(restarted, memory);
-            assertEquals(List.of(), new MacClient(restarted).settle().join());
+            assertEquals(List.of(), new MacClient(restarted).settle().join().orThrow());
             DirectClient again = program();
             again.groupId = client.groupId;
             assertEquals(1, Purse.open(again, memory).unanswered(Ledger.TAG).size());
@@ -298,7 +302,7 @@ class PurseTest {
     void aMemoryWithoutPaymentsBelongsToItsGroupToo() {
         DirectClient client = program();
         Purse.open(client, disk);
-        MacCoin coin = new MacClient(client).coins().join().get(0);
+        MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
         client.refusal = Optional.of(new NotSentException("no room"));
         assertThrows(NotSentException.class, () -> coin.move(BOB.id()));
         disk.replace(List.of(disk.entries.get(1)));

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 
@@ -88,7 +90,7 @@ class ServicesAboveTest {
 
     @Test
     void whoHasManySmallCoinsPaysWhatWhoHasOneLargeCoinPays() {
-        cast.done(Cast.MINT, LedgerCommands.mint(1, 100, CAROL.id()));
+        cast.done(Cast.MINT, new Mint(1, 100, CAROL.id()));
         assertEquals("15", fine(CAROL.id(), ALICE.id(), 15));
         assertEquals("15", fine(BOB.id(), ALICE.id(), 15));
         assertEquals(85, cast.ledger().balance(CAROL.id()));
@@ -114,7 +116,7 @@ class ServicesAboveTest {
     void whereTheDenominationsAreTooLargeAFineTakesLess() {
         Cast coarse = new Cast(org.kingcobra.bft.testing.ServiceHarness.with(
                 Ledger.mount(new LedgerConfiguration(Cast.MINT.id(), 1_000, List.of(10L, 50L))), above.mount()));
-        coarse.done(Cast.MINT, LedgerCommands.mint(50, 1, ALICE.id()));
+        coarse.done(Cast.MINT, new Mint(50, 1, ALICE.id()));
         above.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 9, cause);
         assertEquals("0", coarse.does(CAROL, ByteString.EMPTY, Listener.TAG).text());
         above.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 25, cause);
@@ -128,7 +130,7 @@ class ServicesAboveTest {
 
     @Test
     void aRetiredCoinHasNoOwner() {
-        cast.done(ALICE, LedgerCommands.retire(List.of(spend(1, 0, ALICE))));
+        cast.done(ALICE, Retire.of(List.of(spend(1, 0, ALICE))));
         assertEquals(Optional.empty(), cast.ledger().owner(new CoinId(1)));
         assertEquals(Optional.empty(), cast.ledger().owner(new CoinId(4)));
         assertEquals(Optional.empty(), cast.ledger().trail(new CoinId(4)));

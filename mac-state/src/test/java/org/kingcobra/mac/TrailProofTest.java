@@ -21,6 +21,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.SpaceRoots;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
 
 /** M-MAC-05: who believes the root of the ledger's state needs to believe nothing else to believe a coin's trail. */
 class TrailProofTest {
@@ -127,8 +128,7 @@ class TrailProofTest {
         cast.harness.advanceTo(1_000);
         asked();
         for (Identity who : List.of(CAROL, CAROL, ALICE)) {
-            ByteString proof =
-                    cast.done(who, LedgerCommands.trailProof(COIN, 0)).result();
+            ByteString proof = cast.answer(who, new ProveTrail(COIN, 0));
             assertEquals("", Evidence.valid(TrailProof.decode(proof)).reasonAgainst(COIN, stateRoot()));
         }
     }
@@ -146,7 +146,7 @@ class TrailProofTest {
 
     @Test
     void noTrailOfACoinThatIsNoneIsProved() {
-        cast.refused(LedgerStatus.COIN_UNKNOWN, BOB, LedgerCommands.trailProof(new CoinId(9), 0));
+        cast.refused(LedgerStatus.COIN_UNKNOWN, BOB, new ProveTrail(new CoinId(9), 0));
     }
 
     private TrailProof asked() {
@@ -154,11 +154,11 @@ class TrailProofTest {
             cast.transfers(ALICE, spend(1, 0, BOB));
             cast.transfers(BOB, spend(1, 1, CAROL));
         }
-        return decoded(LedgerCommands.trailProof(COIN, 0));
+        return decoded(new ProveTrail(COIN, 0));
     }
 
-    private TrailProof decoded(ByteString question) {
-        return Evidence.valid(TrailProof.decode(cast.done(BOB, question).result()));
+    private TrailProof decoded(ProveTrail question) {
+        return Evidence.valid(TrailProof.decode(cast.answer(BOB, question)));
     }
 
     private Digest stateRoot() {

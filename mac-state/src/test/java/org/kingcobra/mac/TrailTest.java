@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Trail.Step;
 
 /** M-MAC-05: the first of the trail is the holder, there is one hop a transfer, and no hop can be edited or left out. */
@@ -51,12 +52,12 @@ class TrailTest {
         assertEquals(201 - Trail.HOPS_MAX, oldest.steps().size());
         assertEquals("", newest.reasonAgainst(COIN, cast.ledger().roots()));
         assertEquals("", oldest.reasonAgainst(COIN, cast.ledger().roots()));
-        cast.refused(LedgerStatus.COIN_UNKNOWN, BOB, LedgerCommands.trail(new CoinId(2), newest.nextHop()));
+        cast.refused(LedgerStatus.COIN_UNKNOWN, BOB, new TrailOf(new CoinId(2), newest.nextHop()));
     }
 
     private Trail asked(long fromHop) {
         return Evidence.valid(
-                Trail.decode(cast.done(BOB, LedgerCommands.trail(COIN, fromHop)).result()));
+                Trail.decode(cast.done(BOB, new TrailOf(COIN, fromHop)).result()));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.base.Splitter;
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +14,13 @@ import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Retire;
 
 /**
  * Runs the stories under {@code src/test/resources/transcripts}: a line {@code > who command} and the reply that is expected under
@@ -58,13 +62,12 @@ class TranscriptTest {
         Identity who = ServiceHarness.identity(words.get(0));
         List<String> arguments = words.subList(2, words.size());
         return switch (words.get(1)) {
-            case "mints" ->
-                done(who, LedgerCommands.mint(number(arguments, 0), (int) number(arguments, 2), id(arguments, 4)));
-            case "transfers" -> done(who, LedgerCommands.transfer(spends(arguments)));
-            case "holds" -> done(who, LedgerCommands.hold(spends(arguments), 1_000_000));
-            case "releases" -> done(who, LedgerCommands.release(escrow(arguments)));
-            case "refunds" -> done(who, LedgerCommands.refund(escrow(arguments)));
-            case "retires" -> done(who, LedgerCommands.retire(spends(arguments)));
+            case "mints" -> done(who, new Mint(number(arguments, 0), (int) number(arguments, 2), id(arguments, 4)));
+            case "transfers" -> told(cast.does(who, LedgerCommands.transfer(spends(arguments))));
+            case "holds" -> done(who, new OpenEscrow(spends(arguments), 1_000_000));
+            case "releases" -> done(who, new Money.Release(escrow(arguments)));
+            case "refunds" -> done(who, new Money.Refund(escrow(arguments)));
+            case "retires" -> done(who, Retire.of(spends(arguments)));
             case "waits" -> {
                 cast.harness.advanceTo(number(arguments, 0));
                 yield "time passed";
@@ -86,7 +89,7 @@ class TranscriptTest {
         };
     }
 
-    private String done(Identity who, ByteString command) {
+    private String done(Identity who, Request<?> command) {
         return told(cast.does(who, command));
     }
 
@@ -114,13 +117,13 @@ class TranscriptTest {
 
     /** Brings the slip that was signed last. */
     private String redeems(Identity who) {
-        Reply reply = cast.does(who, LedgerCommands.redeem(slip));
-        if (!reply.is(LedgerStatus.DOUBLE_SPEND)) {
+        Reply reply = cast.does(who, new Redeem(slip));
+        if (!reply.isDone() || Evidence.redeemed(reply).isPaid()) {
             return told(reply);
         }
-        DoubleSpend evidence = Evidence.valid(DoubleSpend.decode(reply.result()));
+        DoubleSpend evidence = Evidence.doubleSpend(reply);
         String reason = Evidence.reasonAgainst(evidence);
-        return told(reply) + ": evidence against " + name(evidence.accused()) + ", " + evidence.coin() + ", "
+        return "double spend: evidence against " + name(evidence.accused()) + ", " + evidence.coin() + ", "
                 + (reason.isEmpty() ? "proved" : reason);
     }
 

@@ -12,8 +12,12 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.ledger.CoinRun;
 import org.kingcobra.mac.wire.LedgerCommand;
 
@@ -53,7 +57,7 @@ class TransferRunsProperties {
         assertEquals(LedgerCommand.parseFrom(command).toByteString(), command);
         assertEquals(spends, LedgerCommands.spends(command));
         SpendColumns read = new SpendColumns();
-        read.read(Framed.read(command).body(), SpendColumns.Shape.RECEIVERS);
+        read.read(Framed.read(command).body());
         assertEquals(
                 spends,
                 IntStream.range(0, read.count())
@@ -65,10 +69,10 @@ class TransferRunsProperties {
     }
 
     private void play(Random random) {
-        both(LedgerCommands.mint(1, COINS / 2, PAYER));
-        both(LedgerCommands.mint(10, COINS / 2, PAYER));
-        PEOPLE.subList(1, 290).forEach(person -> both(LedgerCommands.mint(1, 1, person)));
-        both(LedgerCommands.retire(List.of(new Spend(new CoinId(1 + random.nextInt(COINS)), 0, PAYER))));
+        both(new Mint(1, COINS / 2, PAYER));
+        both(new Mint(10, COINS / 2, PAYER));
+        PEOPLE.subList(1, 290).forEach(person -> both(new Mint(1, 1, person)));
+        both(Retire.of(List.of(new Spend(new CoinId(1 + random.nextInt(COINS)), 0, PAYER))));
         for (int command = 0; command < 30; command++) {
             List<Spend> spends = spends(random);
             both(random.nextInt(4) == 0 ? LedgerCommands.transfer(spends) : LedgerCommands.transferBatch(spends));
@@ -95,7 +99,15 @@ class TransferRunsProperties {
         return spends;
     }
 
-    private void both(ByteString command) {
+    private void both(Request<?> request) {
+        both(RequestedOperation.of(request));
+    }
+
+    private void both(ByteString transfer) {
+        both(new RequestedOperation(Ledger.TAG, transfer));
+    }
+
+    private void both(RequestedOperation command) {
         assertEquals(oneByOne.execute(PAYER, command), inRuns.execute(PAYER, command));
     }
 }

@@ -17,9 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Reply.CommandFailedException;
-import org.kingcobra.mac.wire.EscrowName;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Transfer;
 
 /** One example for each way in which a transfer ends, in the order of precedence of {@link LedgerStatus}. */
@@ -129,15 +131,15 @@ class TransferTest {
 
     @Test
     void aRetiredCoinCannotBeTransferredNotEvenAfterTheReaperCame() {
-        cast.done(ALICE, LedgerCommands.retire(List.of(spend(1, 0, ALICE))));
+        cast.done(ALICE, Retire.of(List.of(spend(1, 0, ALICE))));
         refused(LedgerStatus.COIN_RETIRED, spend(1, 0, BOB));
-        cast.done(CAROL, LedgerCommands.reap());
+        cast.done(CAROL, new Reap());
         refused(LedgerStatus.COIN_RETIRED, spend(1, 0, BOB));
     }
 
     @Test
     void aCoinInEscrowCannotBeTransferred() {
-        cast.done(ALICE, LedgerCommands.hold(List.of(spend(1, 0, BOB)), 1));
+        cast.done(ALICE, new OpenEscrow(List.of(spend(1, 0, BOB)), 1));
         refused(LedgerStatus.COIN_IN_ESCROW, spend(1, 0, CAROL));
     }
 
@@ -211,15 +213,7 @@ class TransferTest {
         ByteString cutShort = LedgerCommands.transfer(List.of(spend(1, 0, BOB))).substring(0, 9);
         assertEquals(
                 "expected a command of the ledger", cast.does(ALICE, cutShort).text());
-        ByteString name = LedgerCommand.newBuilder()
-                .setRelease(EscrowName.getDefaultInstance())
-                .build()
-                .toByteString();
-        assertEquals("expected a command of the ledger", cast.does(ALICE, name).text());
-        ByteString slip = LedgerCommand.newBuilder()
-                .setRedeem(SignedSlip.newBuilder().setSlip(ByteString.copyFromUtf8("no slip")))
-                .build()
-                .toByteString();
+        Redeem slip = new Redeem(ByteString.copyFromUtf8("no slip"), 0);
         assertEquals("expected a payment slip", cast.does(ALICE, slip).text());
     }
 

@@ -103,11 +103,13 @@ final class Buyer {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         return enqueue(turn)
                 .thenCompose(unused -> wallet.coins())
-                .thenCompose(coins -> ExactCoins.exactly(price, coins, MacCoin::denomination)
-                        .filter(chosen -> chosen.size() <= MarketLimits.COINS_PER_REQUEST)
-                        .map(chosen ->
-                                order.apply(chosen.stream().map(MacCoin::id).toList()))
-                        .orElseGet(() -> refused(TypedMarket.Refusal.NO_EXACT_COINS, "the price is " + price)))
+                .thenCompose(coins -> !coins.isDone()
+                        ? CompletableFuture.completedFuture(Answer.<T>refused(coins.status(), coins.explanation()))
+                        : ExactCoins.exactly(price, coins.orThrow(), MacCoin::denomination)
+                                .filter(chosen -> chosen.size() <= MarketLimits.COINS_PER_REQUEST)
+                                .map(chosen -> order.apply(
+                                        chosen.stream().map(MacCoin::id).toList()))
+                                .orElseGet(() -> refused(TypedMarket.Refusal.NO_EXACT_COINS, "the price is " + price)))
                 .whenComplete((answer, failure) -> turn.complete(null));
     }
 

@@ -11,7 +11,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
@@ -23,7 +26,20 @@ import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.HopReader;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 
@@ -42,7 +58,12 @@ public final class LedgerCosts {
 
     public static final ServiceCosts COMMANDS = new ServiceCosts(
                     "ledger", Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE)))
-            .add("transfer", replica -> columns(replica, COINS_PER_COMMAND, spends -> LedgerCommands.transfer(spends)))
+            .add(
+                    "transfer",
+                    replica -> columns(
+                            replica,
+                            COINS_PER_COMMAND,
+                            spends -> new RequestedOperation(Ledger.TAG, LedgerCommands.transfer(spends))))
             .add("transfer, one coin to oneself", replica -> {
                 million(replica);
                 return commands(
@@ -73,42 +94,45 @@ public final class LedgerCosts {
             })
             .add("redeem", replica -> {
                 million(replica);
-                return commands(1_000, i -> LedgerCommands.redeem(slip(spends(i * 1_000, 1_000, EVE.id()))));
+                return requests(EVE, 1_000, i -> new Redeem(slip(spends(i * 1_000, 1_000, EVE.id()))));
             })
             .add("redeem, coin given away", replica -> {
                 million(replica);
                 PaymentSlip slip = slip(List.of(spend(0, 0, BOB.id())));
                 moveOn(replica, 20_000);
-                return often(BOB, Ledger.TAG, LedgerCommands.redeem(slip));
+                return often(BOB, new Redeem(slip));
             })
-            .add("hold", replica -> columns(replica, 4_096, spends -> LedgerCommands.hold(spends, MINUTE_MICROS)))
+            .add(
+                    "hold",
+                    replica -> columns(
+                            replica, 4_096, spends -> RequestedOperation.of(new OpenEscrow(spends, MINUTE_MICROS))))
             .add(
                     "hold, one coin each",
-                    replica -> columns(replica, 1, held -> LedgerCommands.hold(held, MINUTE_MICROS)))
+                    replica -> columns(replica, 1, held -> RequestedOperation.of(new OpenEscrow(held, MINUTE_MICROS))))
             .add("release", replica -> {
                 List<EscrowId> held = held(replica);
-                return commands(held.size(), i -> LedgerCommands.release(held.get(i)));
+                return requests(EVE, held.size(), i -> new Money.Release(held.get(i)));
             })
             .add("refund", replica -> {
                 List<EscrowId> held = held(replica);
-                return new Asked(
-                        BOB,
-                        Ledger.TAG,
-                        held.stream().map(LedgerCommands::refund).toList());
+                return requests(BOB, held.size(), i -> new Money.Refund(held.get(i)));
             })
-            .add("retire", replica -> columns(replica, COINS_PER_COMMAND, LedgerCommands::retire))
+            .add(
+                    "retire",
+                    replica -> columns(replica, Retire.COINS_MAX, spends -> RequestedOperation.of(Retire.of(spends))))
             .add("reap", replica -> {
-                Asked retiring = columns(replica, COINS_PER_COMMAND, LedgerCommands::retire);
-                done(eachAlone(replica, EVE, retiring.commands().subList(0, 5)));
-                return often(EVE, Ledger.TAG, LedgerCommands.reap());
+                Asked retiring = columns(replica, Retire.COINS_MAX, spends -> RequestedOperation.of(Retire.of(spends)));
+                done(eachAlone(replica, EVE, retiring.commands().subList(0, 4)));
+                return often(EVE, new Reap());
             })
-            .add("mint", replica -> often(MINT, Ledger.TAG, LedgerCommands.mint(1, 1 << 19, EVE.id())))
+            .add("mint", replica -> often(MINT, new Mint(1, 1 << 19, EVE.id())))
             .add("balances", replica -> {
                 million(replica);
                 crowd(replica, 100_000);
-                return commands(
+                return requests(
+                        EVE,
                         14,
-                        i -> LedgerCommands.balances(IntStream.range(0, ASKED_PER_COMMAND)
+                        i -> new BalancesOf(IntStream.range(0, ASKED_PER_COMMAND)
                                 .mapToObj(n -> newcomer((int) (n * STRIDE % 100_000)))
                                 .toList()));
             })
@@ -117,47 +141,46 @@ public final class LedgerCosts {
                 crowd(replica, 100_000);
                 return often(
                         BOB,
-                        Ledger.TAG,
-                        LedgerCommands.holders(IntStream.range(0, ASKED_PER_COMMAND)
+                        new HoldersOf(IntStream.range(0, ASKED_PER_COMMAND)
                                 .mapToObj(n -> new CoinId(1 + n * 11))
                                 .toList()));
             })
             .add("holdings", replica -> {
                 million(replica);
-                ByteString question = LedgerCommands.holdings(EVE.id(), COINS - 1_000);
-                ByteString refused = LedgerCommands.transfer(List.of(spend(1, 0, BOB.id()), spend(1, 0, BOB.id())));
-                return commands(8_000, i -> i % 2 == 0 ? refused : question);
+                return often(EVE, new HoldingsOf(EVE.id(), COINS - 1_000));
             })
-            .add("supply", replica -> often(EVE, Ledger.TAG, LedgerCommands.supply()))
+            .add("supply", replica -> often(EVE, new TotalSupply()))
             .add("hops, as an ordered read", replica -> {
                 million(replica);
                 crowd(replica, 100_000);
                 return often(
                         BOB,
                         HostCommands.TAG,
-                        HostCommands.read(Ledger.TAG, HopReader.query(COINS, HopReader.PAGE_HOPS_MAX)));
+                        HostCommands.read(
+                                NamedRequest.TAG,
+                                NamedRequest.payloadOf(new HopsAfter(COINS, HopReader.PAGE_HOPS_MAX))));
             })
             .add("trail", replica -> {
                 million(replica);
                 moveOn(replica, 200);
-                return often(BOB, Ledger.TAG, LedgerCommands.trail(new CoinId(1), 0));
+                return often(BOB, new TrailOf(new CoinId(1), 0));
             })
             .add("trail with proof", replica -> {
                 million(replica);
                 moveOn(replica, 200);
-                return often(BOB, Ledger.TAG, LedgerCommands.trailProof(new CoinId(1), 0));
+                return often(BOB, new ProveTrail(new CoinId(1), 0));
             });
 
     private LedgerCosts() {}
 
     private static void million(ServiceHarness replica) {
-        ByteString half = LedgerCommands.mint(1, COINS / 2, EVE.id());
+        ByteString half = NamedRequest.payloadOf(new Mint(1, COINS / 2, EVE.id()));
         done(eachAlone(replica, MINT, List.of(half, half)));
     }
 
     private static List<Reply> eachAlone(ServiceHarness replica, Identity client, List<ByteString> commands) {
         return commands.stream()
-                .map(command -> replica.execute(client, Ledger.TAG, command))
+                .map(command -> replica.execute(client, NamedRequest.TAG, command))
                 .toList();
     }
 
@@ -171,17 +194,25 @@ public final class LedgerCosts {
     }
 
     /** All that fits into an envelope of commands that name so many different coins each. */
-    private static Asked columns(ServiceHarness replica, int coinsEach, Function<List<Spend>, ByteString> command) {
+    private static Asked columns(
+            ServiceHarness replica, int coinsEach, Function<List<Spend>, RequestedOperation> command) {
         million(replica);
-        int bytes =
-                command.apply(spends(COINS - coinsEach, coinsEach, BOB.id())).size();
-        int count = Math.min(COINS / coinsEach, ServiceCosts.timesInAnEnvelope(bytes));
-        return commands(count, i -> command.apply(spends(i * coinsEach, coinsEach, BOB.id())));
+        RequestedOperation largest = command.apply(spends(COINS - coinsEach, coinsEach, BOB.id()));
+        int count = Math.min(
+                COINS / coinsEach,
+                ServiceCosts.timesInAnEnvelope(largest.payload().size()));
+        return new Asked(
+                EVE,
+                largest.service(),
+                IntStream.range(0, count)
+                        .mapToObj(i -> command.apply(spends(i * coinsEach, coinsEach, BOB.id()))
+                                .payload())
+                        .toList());
     }
 
     /** The largest escrows there can be, of all coins, for Bob. */
     private static List<EscrowId> held(ServiceHarness replica) {
-        Asked holds = columns(replica, 4_096, spends -> LedgerCommands.hold(spends, MINUTE_MICROS));
+        Asked holds = columns(replica, 4_096, spends -> RequestedOperation.of(new OpenEscrow(spends, MINUTE_MICROS)));
         long first = replica.unwrap(ReplicaHost.class).firstFreeOperation(EVE.id());
         done(eachAlone(replica, EVE, holds.commands()));
         return IntStream.range(0, holds.commands().size())
@@ -194,6 +225,16 @@ public final class LedgerCosts {
     private static Asked commands(int count, IntFunction<ByteString> command) {
         return new Asked(
                 EVE, Ledger.TAG, IntStream.range(0, count).mapToObj(command).toList());
+    }
+
+    static Asked requests(Identity client, int count, IntFunction<Request<?>> request) {
+        return new Asked(
+                client,
+                NamedRequest.TAG,
+                IntStream.range(0, count)
+                        .mapToObj(request)
+                        .map(NamedRequest::payloadOf)
+                        .toList());
     }
 
     private static List<Spend> spends(int first, int count, ClientId receiver) {

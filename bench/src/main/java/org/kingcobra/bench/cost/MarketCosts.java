@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.request.MarketCommands.Acknowledge;
 import org.kingcobra.request.MarketCommands.ClaimItem;
@@ -101,8 +101,7 @@ public final class MarketCosts {
             .add("order for 256 coins", replica -> {
                 sellers(replica);
                 asked(replica, BOB, 1, i -> new RegisterOffer(new TypeId(TYPE), "offer", 256, 0, Optional.empty()));
-                ByteString mint = LedgerCommands.mint(1, 256 * 256, EVE.id());
-                replica.execute(MINT, Ledger.TAG, mint);
+                replica.execute(MINT, new Mint(1, 256 * 256, EVE.id()));
                 return commands(256, i -> order(i, 256, ByteString.EMPTY));
             })
             .add("reply, large", replica -> {

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -21,8 +22,11 @@ import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.OutcomeOf;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.ProofOfWork;
 import org.kingcobra.mac.Spend;
 
@@ -42,42 +46,33 @@ public final class TransactionCosts {
             .add("joint: commit, 64 receipts", replica -> commits(256, TransactionCosts::ofManyReceipts))
             .add("joint: outcome", replica -> {
                 mint(replica);
-                return often(EVE, Ledger.TAG, LedgerCommands.outcome(ofManyCoins(0)));
+                return often(EVE, new OutcomeOf(ofManyCoins(0)));
             })
             .add("joint: receipts", replica -> {
                 commits(8, TransactionCosts::ofManyReceipts)
                         .commands()
                         .forEach(command ->
-                                replica.execute(EVE, Ledger.TAG, command).orThrow());
-                return often(EVE, Ledger.TAG, LedgerCommands.receipts(EVE.id(), Digest.ZERO));
+                                replica.execute(EVE, NamedRequest.TAG, command).orThrow());
+                return often(EVE, new ReceiptsOf(EVE.id(), Digest.ZERO));
             });
 
     public static final ServiceCosts WITH_PROOF_OF_WORK = new ServiceCosts("ledger", Ledger.mount(LEDGER.with(WORK)))
             .add(
                     "mint with proof of work",
-                    replica -> new Asked(
+                    replica -> LedgerCosts.requests(
                             EVE,
-                            Ledger.TAG,
-                            IntStream.range(0, 8)
-                                    .mapToObj(i -> WORK.mintCommand(
-                                            ServiceHarness.groupId(), new CoinId(1 + i * 4_096L), 1, 4_096, EVE.id()))
-                                    .toList()));
+                            8,
+                            i -> WORK.mintCommand(
+                                    ServiceHarness.groupId(), new CoinId(1 + i * 4_096L), 1, 4_096, EVE.id())));
 
     private TransactionCosts() {}
 
     private static void mint(ServiceHarness replica) {
-        replica.execute(EVE, Ledger.TAG, LedgerCommands.mint(1, 1 << 16, EVE.id()))
-                .orThrow();
+        replica.execute(EVE, new Mint(1, 1 << 16, EVE.id())).orThrow();
     }
 
     private static Asked commits(int count, IntFunction<JointTransaction> transaction) {
-        return new Asked(
-                EVE,
-                Ledger.TAG,
-                IntStream.range(0, count)
-                        .mapToObj(transaction)
-                        .map(LedgerCommands::commit)
-                        .toList());
+        return LedgerCosts.requests(EVE, count, i -> new Commit(transaction.apply(i)));
     }
 
     private static JointTransaction ofManySigners(int number) {

@@ -8,6 +8,8 @@ import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
@@ -19,7 +21,7 @@ import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 
 /** The shipped ledger without a group. It decodes, checks, applies, journals, hashes and archives random transfers. */
@@ -50,6 +52,7 @@ public final class LoneLedger {
 
     public LoneLedger(int coins) {
         this.coins = coins;
+        space.enter(Mount.FIRST_VERSION, space.seal());
         source = new RandomTransfers(coins);
         for (int person = 0; person < people.length; person++) {
             people[person] = Identities.wellKnown("bench person " + person).id();
@@ -57,9 +60,9 @@ public final class LoneLedger {
             for (int coin = RandomTransfers.firstCoin(person, people.length, coins);
                     coin < end;
                     coin += MINTED_TOGETHER) {
-                ledger.apply(
-                        command(MINT, LedgerCommands.mint(1, Math.min(MINTED_TOGETHER, end - coin), people[person])),
-                        Alone.INSTANCE);
+                ByteString mint =
+                        NamedRequest.payloadOf(new Mint(1, Math.min(MINTED_TOGETHER, end - coin), people[person]));
+                ledger.call(NamedRequest.decode(mint).orElseThrow(), command(MINT, mint), Alone.INSTANCE);
                 journal.commit();
             }
         }

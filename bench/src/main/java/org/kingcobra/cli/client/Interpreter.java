@@ -8,7 +8,6 @@ import com.google.common.collect.TreeRangeSet;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,11 +36,12 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.ExactCoins;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.Trail;
-import org.kingcobra.mac.wire.MintReply;
 import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -109,7 +109,7 @@ final class Interpreter {
             case SEND -> send(number("an amount", words.get(0), 1), names.key(words.get(1)));
             case BALANCE ->
                 Plan.answered(
-                        Long.toString(ask(ledger.balance(words.isEmpty() ? client.id() : names.key(words.get(0))))));
+                        Long.toString(value(ledger.balance(words.isEmpty() ? client.id() : names.key(words.get(0))))));
             case TRAIL -> trail(words);
             case DEFINE ->
                 new Plan(new DefineType(type(words), words.get(1), Optional.empty()), "defined=" + words.get(1));
@@ -179,18 +179,13 @@ final class Interpreter {
         long value = words.size() > 2 ? number("a coin value", words.get(2), 1) : 1;
         checkArgument(amount % value == 0, "expected an amount that is a multiple of %s, got %s", value, amount);
         return new Plan(
-                Ledger.TAG,
-                LedgerCommands.mint(value, Ints.saturatedCast(amount / value), receiver),
+                new Mint(value, Ints.saturatedCast(amount / value), receiver),
                 "minted=" + amount + " to=" + names.name(receiver));
     }
 
     private static String minted(Reply reply) {
-        try {
-            MintReply minted = MintReply.parseFrom(reply.result());
-            return range(minted.getFirstSerial(), minted.getFirstSerial() + minted.getCount() - 1);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected a reply of the ledger", e);
-        }
+        Minted minted = Answer.of(reply, RecordCodec.of(Minted.class)).orThrow();
+        return range(minted.first().serial(), minted.first().serial() + minted.count() - 1);
     }
 
     private static String range(long first, long last) {
@@ -215,9 +210,9 @@ final class Interpreter {
     }
 
     private List<MacCoin> coinsWorth(long amount) {
-        List<MacCoin> first = amount == 0 ? List.of() : ask(ledger.coinsWorth(amount));
+        List<MacCoin> first = amount == 0 ? List.of() : value(ledger.coinsWorth(amount));
         return ExactCoins.exactly(amount, first, MacCoin::denomination)
-                .orElseGet(() -> select(amount, ask(ledger.coins())));
+                .orElseGet(() -> select(amount, value(ledger.coins())));
     }
 
     private static List<MacCoin> select(long amount, List<MacCoin> coins) {

@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
@@ -220,7 +221,7 @@ final class PaymentSource {
         Function<ClientId, String> hex = id -> keys.computeIfAbsent(
                 id, absent -> HexFormat.of().formatHex(id.key().toByteArray()));
         if (host.hasServices()) {
-            new HopReader(query -> host.read(ledger.tag(), query))
+            new HopReader(query -> host.read(NamedRequest.TAG, query))
                     .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));
         }
     }

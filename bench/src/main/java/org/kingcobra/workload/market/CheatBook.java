@@ -45,10 +45,10 @@ final class CheatBook {
     }
 
     /** A receiver has brought a slip before its deadline. */
-    void redeemed(Slip slip, ClientId receiver, Reply reply) {
+    void redeemed(Slip slip, ClientId receiver, boolean isPaid) {
         for (int i = 0; i < slip.getCoinsCount(); i++) {
             String coin = "coin " + slip.getCoins(i) + " at hop " + slip.getHops(i);
-            if (reply.isDone()) {
+            if (isPaid) {
                 paid.put(coin, receiver);
             } else if (!paid.getOrDefault(coin, receiver).equals(receiver)) {
                 proven.add(new Proven(new ClientId(slip.getPayer()), coin));

@@ -17,10 +17,11 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.wire.EscrowName;
-import org.kingcobra.mac.wire.Hold;
-import org.kingcobra.mac.wire.HoldReply;
-import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Redeemed;
+import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
@@ -104,8 +105,9 @@ final class MarketBook implements Model {
     public void answered(int service, Ordered command, Reply reply) {
         try {
             switch (service) {
-                case Ledger.TAG -> ledger(LedgerCommand.parseFrom(command.payload()), command.client(), reply);
+                case Ledger.TAG -> transferred(reply);
                 case NamedRequest.TAG -> {
+                    ledger(command.payload(), command.client(), reply);
                     fusion(command.payload(), command.client(), reply);
                     market(command.payload(), command.client(), reply);
                 }
@@ -124,42 +126,51 @@ final class MarketBook implements Model {
         }
     }
 
-    private void ledger(LedgerCommand command, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
-        if (command.hasRedeem()) {
-            redeem(Slip.parseFrom(command.getRedeem().getSlip()), signer, reply);
+    private void transferred(Reply reply) {
+        if (reply.isDone()) {
+            tally.count(Kind.PAYMENTS);
+        }
+    }
+
+    private void ledger(ByteString payload, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
+        Optional<Redeem> redeem = NamedRequest.decode(payload, Redeem.class);
+        if (redeem.isPresent()) {
+            redeem(redeem.get(), signer, reply);
         }
         if (!reply.isDone()) {
             return;
         }
-        switch (command.getCommandCase()) {
-            case HOLD -> {
-                Hold hold = command.getHold();
-                EscrowId id = escrow(HoldReply.parseFrom(reply.result()).getEscrow());
-                ClientId payee = new ClientId(hold.getReceiverTable(0));
-                open.put(id, new Deal(signer, payee, coins(hold.getCoinsList()), hold.getDeadlineMicros()));
-            }
-            case TRANSFER, TRANSFER_BATCH -> tally.count(Kind.PAYMENTS);
-            case RELEASE -> {
-                tally.count(Kind.PAYMENTS);
-                end(escrow(command.getRelease()), signer, true);
-            }
-            case REFUND -> end(escrow(command.getRefund()), signer, false);
-            default -> {} // moves no coin that is set aside
-        }
+        NamedRequest.decode(payload, OpenEscrow.class).ifPresent(hold -> {
+            List<CoinId> coins =
+                    hold.coins().stream().map(coin -> new CoinId(coin.serial())).toList();
+            open.put(
+                    NamedRequest.answer(hold, reply).orThrow(),
+                    new Deal(signer, hold.payee(), coins, hold.deadlineMicros()));
+        });
+        NamedRequest.decode(payload, Money.Release.class).ifPresent(release -> {
+            tally.count(Kind.PAYMENTS);
+            end(release.escrow(), signer, true);
+        });
+        NamedRequest.decode(payload, Money.Refund.class).ifPresent(refund -> end(refund.escrow(), signer, false));
     }
 
     /** Coins that were set aside go to the receiver whom the slip names, if she brings it in time. */
-    private void redeem(Slip slip, ClientId signer, Reply reply) {
+    private void redeem(Redeem redeem, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
+        Slip slip = Slip.parseFrom(SignedSlip.parseFrom(redeem.slip()).getSlip());
+        boolean isPaid = NamedRequest.answer(redeem, reply)
+                .value()
+                .filter(Redeemed::isPaid)
+                .isPresent();
         if (!signer.key().equals(slip.getReceiver()) || slip.getDeadlineMicros() <= nowMicros) {
-            if (reply.isDone()) {
+            if (isPaid) {
                 wrong.add(signer + " was paid at " + nowMicros + " by a slip that is not hers, or too old");
             }
             return;
         }
-        cheats.redeemed(slip, signer, reply);
+        cheats.redeemed(slip, signer, isPaid);
         EscrowId aside = new EscrowId(
                 Ledger.TAG, slip.getPayer().concat(ByteString.copyFrom(Longs.toByteArray(slip.getEscrow()))));
-        if (reply.isDone()) {
+        if (isPaid) {
             tally.count(Kind.SLIPS);
             settle(aside, signer, "by a slip");
         } else if (open.containsKey(aside)) {
@@ -212,13 +223,5 @@ final class MarketBook implements Model {
     private void settle(EscrowId id, ClientId owner, String how) {
         Optional.ofNullable(open.remove(id))
                 .ifPresent(deal -> deal.coins().forEach(coin -> settled.add(new Settled(coin, owner, how))));
-    }
-
-    private static List<CoinId> coins(List<Long> serials) {
-        return serials.stream().map(CoinId::new).toList();
-    }
-
-    private static EscrowId escrow(EscrowName name) {
-        return new EscrowId(name.getIssuer(), name.getName());
     }
 }

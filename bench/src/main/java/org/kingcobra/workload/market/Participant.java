@@ -19,8 +19,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Purse;
 import org.kingcobra.sim.kernel.RandomStream;
@@ -183,7 +182,7 @@ final class Participant extends ClientProgram {
 
     @Override
     protected RequestedOperation harmlessQuestion() {
-        return new RequestedOperation(Ledger.TAG, LedgerCommands.supply());
+        return RequestedOperation.of(new TotalSupply());
     }
 
     /** What one device of somebody keeps over a crash: what its client classes have written down. */

@@ -81,7 +81,7 @@ final class Paying implements Activity {
             place.expect(purse.coins().thenAccept(coins -> {
                 isLooking = false;
                 hand.clear();
-                hand.addAll(coins);
+                coins.value().ifPresent(hand::addAll);
             }));
         }
     }

@@ -170,7 +170,7 @@ class RecountIT {
         assertTrue(Arrays.stream(seen).allMatch(hops -> hops == roundCount + 1));
         MoneyFlowGraph<ClientId> graph = builder.build();
         IntStream.range(0, mintParty)
-                .forEach(party -> assertEquals(reader.balance(id(party)).join(), graph.storage(id(party))));
+                .forEach(party -> assertEquals(reader.balance(id(party)).join().orThrow(), graph.storage(id(party))));
         for (int coin = 0; coin < coinCount; coin += 499) {
             CoinId serial = new CoinId(coin + 1L);
             Trail trail = reader.trail(serial, 0).join().orThrow();

@@ -155,7 +155,7 @@ class RecoveryIT {
         GroupConfig config = start(name, 3);
         try (Client alice = Clients.connect(config, config.identity("alice"), PATIENT)) {
             MacClient ledger = new MacClient(alice);
-            assertTrue(ledger.balance(alice.id()).join() >= aliceAtLeast);
+            assertTrue(ledger.balance(alice.id()).join().orThrow() >= aliceAtLeast);
             TrailProof proof = ledger.trailProof(new CoinId(1), 0).join().orThrow();
             assertEquals("", proof.reasonAgainst(new CoinId(1), proof.opening().root()));
             assertEquals(

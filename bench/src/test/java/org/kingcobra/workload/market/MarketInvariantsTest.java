@@ -3,7 +3,6 @@ package org.kingcobra.workload.market;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -11,6 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.ArbiterRules;
 import org.kingcobra.arbiter.ArbiterService;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
@@ -21,16 +21,21 @@ import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.mac.wire.HoldReply;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Model.Order;
@@ -46,7 +51,7 @@ class MarketInvariantsTest {
     private static final long NOW = 1_767_225_600_000_000L;
     private static final long DEADLINE = NOW + 60_000_000;
     /** The ledger refuses it, and nothing changes. */
-    private static final ByteString REFUSED = spend(99, 0, BOB);
+    private static final RequestedOperation REFUSED = spend(99, 0, BOB);
 
     private final ServiceHarness harness = ServiceHarness.with(
             Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)),
@@ -75,30 +80,37 @@ class MarketInvariantsTest {
                 findings);
     }
 
-    private static ByteString spend(int serial, int hop, Identity receiver) {
-        return LedgerCommands.transfer(List.of(new Spend(new CoinId(serial), hop, receiver.id())));
+    private static RequestedOperation spend(int serial, int hop, Identity receiver) {
+        return new RequestedOperation(
+                Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(new CoinId(serial), hop, receiver.id()))));
     }
 
-    private static ByteString hold(Identity receiver) {
-        return LedgerCommands.hold(List.of(new Spend(new CoinId(1), 0, receiver.id())), DEADLINE);
+    private static RequestedOperation hold(Identity receiver) {
+        return RequestedOperation.of(new OpenEscrow(List.of(new Spend(new CoinId(1), 0, receiver.id())), DEADLINE));
     }
 
-    private static ByteString slip(long escrow, Identity receiver) {
+    private static RequestedOperation slip(long escrow, Identity receiver) {
         List<Spend> spends = List.of(new Spend(new CoinId(1), 0, receiver.id()));
-        return LedgerCommands.redeem(PaymentSlip.sign(ServiceHarness.groupId(), ALICE, escrow, spends, DEADLINE));
+        return RequestedOperation.of(
+                new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), ALICE, escrow, spends, DEADLINE)));
     }
 
-    private Reply order(Identity who, ByteString command) {
+    private Reply order(Identity who, RequestedOperation command) {
         return order(who, command, command);
     }
 
     /** The ledger hears of one thing and the book of another. */
-    private Reply order(Identity who, ByteString forLedger, ByteString forBook) {
-        Reply reply = harness.execute(who, Ledger.TAG, forLedger);
+    private Reply order(Identity who, RequestedOperation forLedger, RequestedOperation forBook) {
+        Reply reply = harness.execute(who, forLedger.service(), forLedger.payload());
         long sequence = harness.sequence();
         Ordered command = new Ordered(
-                sequence, 0, new OperationId(who.id(), sequence), forBook, 0, new Origin(ByteString.EMPTY, 0));
-        book.answered(Ledger.TAG, command, reply);
+                sequence,
+                0,
+                new OperationId(who.id(), sequence),
+                forBook.payload(),
+                0,
+                new Origin(ByteString.EMPTY, 0));
+        book.answered(forBook.service(), command, reply);
         look();
         return reply;
     }
@@ -117,12 +129,11 @@ class MarketInvariantsTest {
 
     private void begin() {
         advanceTo(NOW);
-        order(MINT, LedgerCommands.mint(1, 3, ALICE.id()));
+        order(MINT, RequestedOperation.of(new Mint(1, 3, ALICE.id())));
     }
 
-    private static EscrowId escrow(Reply held) throws InvalidProtocolBufferException {
-        var name = HoldReply.parseFrom(held.result()).getEscrow();
-        return new EscrowId(name.getIssuer(), name.getName());
+    private static EscrowId escrow(Reply held) {
+        return Answer.of(held, RecordCodec.of(EscrowId.class)).orThrow();
     }
 
     private List<String> found() {
@@ -130,11 +141,11 @@ class MarketInvariantsTest {
     }
 
     @Test
-    void promisesThatAreKeptViolateNothing() throws InvalidProtocolBufferException {
+    void promisesThatAreKeptViolateNothing() {
         begin();
         Reply held = order(ALICE, hold(BOB));
-        order(ALICE, LedgerCommands.release(escrow(held)));
-        order(ALICE, LedgerCommands.hold(List.of(new Spend(new CoinId(2), 0, CAROL.id())), DEADLINE));
+        order(ALICE, RequestedOperation.of(new Money.Release(escrow(held))));
+        order(ALICE, RequestedOperation.of(new OpenEscrow(List.of(new Spend(new CoinId(2), 0, CAROL.id())), DEADLINE)));
         advanceTo(DEADLINE);
         assertEquals(List.of(), found());
     }
@@ -144,16 +155,16 @@ class MarketInvariantsTest {
         begin();
         order(ALICE, hold(BOB));
         book.onTime(DEADLINE);
-        order(ALICE, LedgerCommands.supply());
+        order(ALICE, RequestedOperation.of(new TotalSupply()));
         assertEquals(Set.of("I20"), Set.copyOf(found()));
     }
 
     @Test
-    void aCoinThatGoesToSomebodyElseThanWasPromisedIsFound() throws InvalidProtocolBufferException {
+    void aCoinThatGoesToSomebodyElseThanWasPromisedIsFound() {
         begin();
         Reply held = order(ALICE, hold(BOB), hold(CAROL));
         assertEquals(List.of(), found());
-        order(ALICE, LedgerCommands.release(escrow(held)));
+        order(ALICE, RequestedOperation.of(new Money.Release(escrow(held))));
         assertEquals(List.of("I20"), found());
     }
 
@@ -163,9 +174,9 @@ class MarketInvariantsTest {
         order(ALICE, hold(ALICE));
         order(BOB, slip(1, BOB));
         assertEquals(List.of(), found());
-        order(ALICE, LedgerCommands.hold(List.of(new Spend(new CoinId(2), 0, ALICE.id())), DEADLINE));
-        ByteString second = LedgerCommands.redeem(PaymentSlip.sign(
-                ServiceHarness.groupId(), ALICE, 2, List.of(new Spend(new CoinId(2), 0, BOB.id())), DEADLINE));
+        order(ALICE, RequestedOperation.of(new OpenEscrow(List.of(new Spend(new CoinId(2), 0, ALICE.id())), DEADLINE)));
+        RequestedOperation second = RequestedOperation.of(new Redeem(PaymentSlip.sign(
+                ServiceHarness.groupId(), ALICE, 2, List.of(new Spend(new CoinId(2), 0, BOB.id())), DEADLINE)));
         order(BOB, REFUSED, second);
         assertEquals(List.of("I20"), found());
     }

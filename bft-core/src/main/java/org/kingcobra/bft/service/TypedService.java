@@ -233,8 +233,11 @@ final class TypedService implements Dispatcher {
         }
         Object result = handler.function().apply(decoded, call);
         checkState(result != null, "the handler of %s has returned null: answer with an Optional", request.name());
-        return Reply.done(state.encode(
-                (RecordCodec<Object>) handler.declaration().result().orElseThrow(), result));
+        ByteString answer =
+                ((RecordCodec<Object>) handler.declaration().result().orElseThrow()).encode(result, state.version());
+        // The work is done, so undoing it would save nothing. A later command of the batch waits for it.
+        work().count(1L + answer.size() / ServiceState.BYTES_PER_STEP);
+        return Reply.done(answer);
     }
 
     Reply runTimer(String name, ByteString body, Ordered cause, Context context) {

@@ -19,9 +19,11 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -141,6 +143,11 @@ public final class ServiceHarness {
     /** Signs one operation with the identity's next number, orders it alone and executes it. */
     public Reply execute(Identity who, int service, ByteString payload) {
         return executeTogether(who, service, List.of(payload)).get(0);
+    }
+
+    /** As {@link #execute(Identity, int, ByteString)}, for a typed request. A query is ordered too. */
+    public Reply execute(Identity who, Request<?> request) {
+        return execute(who, NamedRequest.TAG, NamedRequest.payloadOf(request));
     }
 
     /** As {@link #execute}, several operations in one envelope. */

@@ -2,30 +2,26 @@ package org.kingcobra.mac.exchange;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import com.google.common.collect.Lists;
-import com.google.common.math.LongMath;
-import com.google.common.primitives.ImmutableLongArray;
 import com.google.protobuf.ByteString;
-import java.util.HexFormat;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
-import org.kingcobra.mac.exchange.wire.OpenOrderState;
-import org.kingcobra.mac.exchange.wire.OrderRemoval;
 
 /**
  * Backs each resting order with shares or escrowed coins, and settles delivery versus payment. Coins go straight from
@@ -37,61 +33,46 @@ final class ClearingHouse {
 
     private static final int ESCROW_STEPS = 512;
     private static final int COIN_STEPS = 8;
-    private static final int EXPIRIES_PER_ADVANCE = 16;
 
-    /** An order as it was placed, and the coins that a bid has left. */
-    private record OpenOrder(LimitOrder placed, long deadlineMicros, ImmutableLongArray coins) {
-        static final Codec<OpenOrder> CODEC = Codec.message(
-                OpenOrderState.parser(),
-                open -> OpenOrderState.newBuilder()
-                        .setPlaced(open.placed.toWire())
-                        .setDeadlineMicros(open.deadlineMicros)
-                        .addAllCoins(open.coins.asList())
-                        .build(),
-                wire -> new OpenOrder(
-                        LimitOrder.of(wire.getPlaced()),
-                        wire.getDeadlineMicros(),
-                        ImmutableLongArray.copyOf(wire.getCoinsList())));
+    private record Account(String symbol, ClientId owner) {}
 
-        OpenOrder withCoins(int from, int to) {
-            return new OpenOrder(placed, deadlineMicros, coins.subArray(from, to));
-        }
-
-        OpenOrder trimmed() {
-            return new OpenOrder(placed, deadlineMicros, coins.trimmed());
-        }
-
-        List<CoinId> coinIds() {
-            return Lists.transform(coins.asList(), CoinId::new);
-        }
-
+    /** A resting order as it was placed, and how many coins a bid has left in its escrow. */
+    private record OpenOrder(LimitOrder placed, int coins, TimerId expiry) {
         EscrowId escrow() {
             return new EscrowId(StockExchange.TAG, Codec.LONG.encode(placed.id()));
         }
     }
 
-    private final OrderBook book;
-    private final ReplicatedMap<Long, OpenOrder> open;
-    private final ReplicatedMap<String, Long> freeShares;
-    private final Leases<Long> places;
-    private final long lifetimeMicros;
-    private final WorkMeter work;
+    private record Expiry(long order) {}
 
-    ClearingHouse(StateSpace space, OrderBook book, Leases.Terms terms) {
+    private final Definition service;
+    private final OrderBook book;
+    private final LeasedMap<Long, OpenOrder> open;
+    private final ServiceMap<Account, Long> freeShares;
+    private final long lifetimeMicros;
+
+    ClearingHouse(Definition service, OrderBook book, Leases.Terms terms) {
+        this.service = service;
         this.book = book;
-        open = space.map("open", Codec.LONG, OpenOrder.CODEC);
-        freeShares = space.map("shares", Codec.STRING, Codec.LONG);
-        places = new Leases<>(space, "places", Codec.LONG, terms);
+        open = service.leasedMap(
+                "open",
+                Long.class,
+                OpenOrder.class,
+                terms,
+                (removed, call) -> withdraw(removed.value(), removed.hasLapsed() ? "expired" : "displaced", call));
+        freeShares = service.map("shares", Account.class, Long.class);
         lifetimeMicros = terms.idleMicros();
-        work = space.work();
+        service.timer(
+                Expiry.class,
+                (expiry, call) -> withdraw(open.get(expiry.order()).orElseThrow(), "expired", call));
     }
 
     long shares(String symbol, ClientId owner) {
-        return freeShares.getOrDefault(account(symbol, owner), 0L);
+        return freeShares.getOrDefault(new Account(symbol, owner), 0L);
     }
 
     void addShares(String symbol, ClientId owner, long change) {
-        String account = account(symbol, owner);
+        Account account = new Account(symbol, owner);
         long shares = Math.addExact(freeShares.getOrDefault(account, 0L), change);
         check(shares >= 0, "%s has %s shares", account, shares);
         if (shares == 0) {
@@ -101,117 +82,77 @@ final class ClearingHouse {
         }
     }
 
-    private static String account(String symbol, ClientId owner) {
-        return symbol + " " + HexFormat.of().formatHex(owner.key().toByteArray());
+    void cancel(long id, Invocation call) {
+        call.require(open.owner(id).equals(Optional.of(call.client())), ExchangeStatus.ORDER_UNKNOWN);
+        withdraw(open.get(id).orElseThrow(), "cancelled", call);
     }
 
-    boolean isOwner(long id, ClientId client) {
-        return places.owner(id).equals(Optional.of(client));
-    }
-
-    void cancel(long id, String reason, Context context) {
-        close(book.cancel(open.get(id).orElseThrow().placed()).orElseThrow(), reason, context);
-    }
-
-    /** All orders live equally long, so the lowest id expires first. */
-    void expire(long nowMicros, Context context) {
-        for (int i = 0;
-                i < EXPIRIES_PER_ADVANCE
-                        && !open.isEmpty()
-                        && open.view().firstEntry().getValue().deadlineMicros() <= nowMicros;
-                i++) {
-            cancel(open.view().firstKey(), "expired", context);
-        }
+    private void withdraw(OpenOrder order, String reason, Invocation call) {
+        close(order, book.cancel(order.placed()).orElseThrow(), reason, call);
     }
 
     /** Returns the backing of an order that has left the book, and tells its owner why. */
-    private void close(LimitOrder remainder, String reason, Context context) {
+    private void close(OpenOrder order, LimitOrder remainder, String reason, Invocation call) {
         if (remainder.buys()) {
-            unlock(open.get(remainder.id()).orElseThrow(), context);
+            charge(order.coins());
+            call.service(Ledger.class).refund(order.escrow()); // At the deadline the ledger has done so already.
         } else {
             addShares(remainder.symbol(), remainder.owner(), remainder.quantity());
         }
-        forget(remainder.id());
-        context.publish(
-                StockExchange.CANCELLATIONS_TOPIC,
-                OrderRemoval.newBuilder()
-                        .setOrder(remainder.toWire())
-                        .setReason(reason)
-                        .build()
-                        .toByteString());
+        forget(order, call);
+        call.publish(new Cancellation(remainder, reason));
     }
 
-    private void forget(long id) {
-        open.remove(id);
-        places.owner(id).ifPresent(owner -> places.close(id)); // a displaced order has lost its place already
+    private void forget(OpenOrder order, Invocation call) {
+        open.remove(order.placed().id());
+        call.cancel(order.expiry());
     }
 
-    private LedgerStatus lock(OpenOrder bid, Context context) {
-        charge(bid);
-        return context.service(Ledger.class)
-                .hold(bid.escrow(), bid.placed().owner(), NOBODY, bid.coinIds(), bid.deadlineMicros());
-    }
-
-    private void charge(OpenOrder bid) {
-        work.spend(ESCROW_STEPS + (long) COIN_STEPS * bid.coins().length());
-    }
-
-    /** Does nothing if the escrow has ended, as it does at the deadline. */
-    private void unlock(OpenOrder bid, Context context) {
-        charge(bid);
-        context.service(Ledger.class).refund(bid.escrow());
+    private void charge(int coins) {
+        service.spend(ESCROW_STEPS + (long) COIN_STEPS * coins);
     }
 
     private static int cost(LimitOrder order) {
         return Math.toIntExact(Math.multiplyExact(order.price(), order.quantity()));
     }
 
-    /** Clears one incoming order. After a refusal, the host undoes the whole command. */
+    /** Clears one incoming order. A refusal undoes the whole command. */
     final class Taker implements OrderBook.Clearing {
         private final LimitOrder order;
-        private final Ordered command;
-        private final Context context;
-        private OpenOrder incoming;
+        private final Invocation call;
+        private final Ledger ledger;
+        private List<CoinId> coins;
         private LedgerStatus payment = LedgerStatus.DONE;
         private int ordersMet;
         private int coinsMet;
 
-        Taker(LimitOrder order, ImmutableLongArray coins, Ordered command, Context context) {
+        Taker(LimitOrder order, List<CoinId> coins, Invocation call) {
             this.order = order;
-            this.command = command;
-            this.context = context;
-            long lifetime = Math.min(
-                    lifetimeMicros,
-                    context.service(Ledger.class).configuration().budget().escrowMicros());
-            incoming = new OpenOrder(order, LongMath.saturatedAdd(command.agreedTimeMicros(), lifetime), coins);
+            this.coins = coins;
+            this.call = call;
+            ledger = call.service(Ledger.class);
         }
 
-        Answer<Placement> place(TimeInForce timeInForce) {
+        Placement place(TimeInForce timeInForce) {
             Placement placement = book.place(order, timeInForce, this);
-            if (hasFailedToPay()) {
-                return Answer.refused(payment, "");
-            }
             placement.fills().stream()
                     .filter(fill -> book.remainder(fill).isEmpty())
-                    .forEach(fill -> forget(fill.id()));
+                    .forEach(fill -> forget(open.get(fill.id()).orElseThrow(), call));
             if (!order.buys()) {
                 addShares(
                         order.symbol(),
                         order.owner(),
                         (placement.rests() ? 0 : placement.remainder()) - order.quantity());
             }
-            return placement.rests() ? rest(placement) : Answer.done(placement);
-        }
-
-        private boolean hasFailedToPay() {
-            return order.buys() && !payment.isDone();
+            if (placement.rests()) {
+                rest(order.withQuantity(placement.remainder()));
+            }
+            return placement;
         }
 
         @Override
         public boolean mayContinue() {
-            return !hasFailedToPay()
-                    && ordersMet < StockExchange.MATCHES_MAX
-                    && coinsMet < StockExchange.ORDER_TICKS_MAX;
+            return ordersMet < StockExchange.MATCHES_MAX && coinsMet < StockExchange.ORDER_TICKS_MAX;
         }
 
         @Override
@@ -220,24 +161,22 @@ final class ClearingHouse {
             if (hasExpired(maker)) {
                 return false;
             }
-            OpenOrder bid = order.buys() ? incoming : maker;
-            OpenOrder paid = bid.withCoins(0, cost(fill));
-            Ledger ledger = context.service(Ledger.class);
-            charge(order.buys() ? paid : maker);
-            payment = order.buys()
-                    ? ledger.pay(order.owner(), fill.owner(), paid.coinIds(), command)
-                    : ledger.releasePart(maker.escrow(), order.owner(), cost(fill), command);
-            if (!payment.isDone()) {
-                return false;
+            int cost = cost(fill);
+            if (order.buys()) {
+                charge(cost);
+                ledger.pay(order.owner(), fill.owner(), coins.subList(0, cost), call.ordered())
+                        .orRefuse();
+                coins = coins.subList(cost, coins.size());
+            } else {
+                charge(maker.coins());
+                payment = ledger.releasePart(maker.escrow(), order.owner(), cost, call.ordered());
+                if (!payment.isDone()) {
+                    return false;
+                }
+                open.replace(fill.id(), new OpenOrder(maker.placed(), maker.coins() - cost, maker.expiry()));
             }
             count(maker);
-            addShares(order.symbol(), bid.placed().owner(), fill.quantity());
-            OpenOrder rest = bid.withCoins(cost(fill), bid.coins().length());
-            if (order.buys()) {
-                incoming = rest;
-            } else {
-                open.put(fill.id(), rest.trimmed());
-            }
+            addShares(order.symbol(), (order.buys() ? order : fill).owner(), fill.quantity());
             return true;
         }
 
@@ -246,35 +185,31 @@ final class ClearingHouse {
             OpenOrder maker = open.get(resting.id()).orElseThrow();
             count(maker);
             String reason = resting.owner().equals(order.owner()) ? "self-trade" : payment.name();
-            close(resting, hasExpired(maker) ? "expired" : reason, context);
+            close(maker, resting, hasExpired(maker) ? "expired" : reason, call);
         }
 
+        /** One clock reading fires only a bounded number of timers. */
         private boolean hasExpired(OpenOrder maker) {
-            return maker.deadlineMicros() <= command.agreedTimeMicros();
+            return maker.expiry().dueMicros() <= call.nowMicros();
         }
 
         private void count(OpenOrder maker) {
             ordersMet++;
-            coinsMet += maker.coins().length();
+            coinsMet += maker.coins();
         }
 
-        private Answer<Placement> rest(Placement placement) {
-            Leases.Outcome<Long> place =
-                    places.open(order.id(), order.owner(), command.agreedTimeMicros(), context::stake);
-            if (place.admission() != Leases.Admission.ADMITTED) {
-                return Answer.refused(
-                        place.admission() == Leases.Admission.FULL
-                                ? ExchangeStatus.BOOK_IS_FULL
-                                : ExchangeStatus.TOO_MANY_OPEN_ORDERS,
-                        "");
+        private void rest(LimitOrder remainder) {
+            long micros =
+                    Math.min(lifetimeMicros, ledger.configuration().budget().escrowMicros());
+            TimerId expiry = call.after(Duration.of(micros, ChronoUnit.MICROS), new Expiry(order.id()));
+            List<CoinId> backing = coins.subList(0, order.buys() ? cost(remainder) : 0);
+            OpenOrder resting = new OpenOrder(order, backing.size(), expiry);
+            open.open(order.id(), resting, call, ExchangeStatus.TOO_MANY_OPEN_ORDERS, ExchangeStatus.BOOK_IS_FULL);
+            if (order.buys()) {
+                charge(backing.size());
+                ledger.hold(resting.escrow(), order.owner(), NOBODY, backing, expiry.dueMicros())
+                        .orRefuse();
             }
-            place.displaced().ifPresent(id -> cancel(id, "displaced", context));
-            OpenOrder resting =
-                    incoming.withCoins(0, order.buys() ? cost(order.withQuantity(placement.remainder())) : 0);
-            open.put(order.id(), resting.trimmed());
-            check(open.size() == places.size(), "%s open orders have %s places", open.size(), places.size());
-            LedgerStatus locked = order.buys() ? lock(resting, context) : LedgerStatus.DONE;
-            return locked.isDone() ? Answer.done(placement) : Answer.refused(locked, "");
         }
     }
 }

@@ -1,52 +1,29 @@
 package org.kingcobra.mac.exchange;
 
-import java.util.List;
-import org.kingcobra.bft.Status;
-import org.kingcobra.bft.Statuses;
-
 /** Why the exchange refuses a command. Coins that cannot move are refused with the ledger's status. */
-public enum ExchangeStatus implements Status {
+public enum ExchangeStatus {
     /** Ask the authority to list the stock. */
-    ONLY_THE_AUTHORITY_LISTS(600),
+    ONLY_THE_AUTHORITY_LISTS,
     /** Choose another symbol. */
-    STOCK_ALREADY_LISTED(601),
+    STOCK_ALREADY_LISTED,
     /** The ledger has no coins of this value. */
-    TICK_IS_NO_DENOMINATION(602),
+    TICK_IS_NO_DENOMINATION,
     /** The exchange has {@link StockExchange#STOCKS_MAX} stocks. */
-    TOO_MANY_STOCKS(603),
+    TOO_MANY_STOCKS,
     /** No stock has this symbol. */
-    STOCK_UNKNOWN(604),
+    STOCK_UNKNOWN,
     /** The group has not agreed on a time. Try again. */
-    EXCHANGE_HAS_NO_TIME_YET(605),
+    EXCHANGE_HAS_NO_TIME_YET,
     /** A bid needs price times quantity coins of one tick each. An ask needs none. */
-    COINS_DO_NOT_FIT_THE_ORDER(606),
+    COINS_DO_NOT_FIT_THE_ORDER,
     /** The seller has fewer shares outside open orders. */
-    TOO_FEW_SHARES(607),
+    TOO_FEW_SHARES,
     /** Cancel an order first, or use immediate-or-cancel. */
-    TOO_MANY_OPEN_ORDERS(608),
+    TOO_MANY_OPEN_ORDERS,
     /** No resting order yields its place to this sender. Immediate-or-cancel still works. */
-    BOOK_IS_FULL(609),
+    BOOK_IS_FULL,
     /** The sender has no open order with this id. */
-    ORDER_UNKNOWN(610),
+    ORDER_UNKNOWN,
     /** Cancel the order to free its coins. */
-    ESCROW_BACKS_AN_ORDER(611);
-
-    /** Names these statuses to {@link Statuses}. */
-    public static final class Catalogue implements Statuses.Catalogue {
-        @Override
-        public List<Status> statuses() {
-            return List.of(values());
-        }
-    }
-
-    private final int code;
-
-    ExchangeStatus(int code) {
-        this.code = code;
-    }
-
-    @Override
-    public int code() {
-        return code;
-    }
+    ESCROW_BACKS_AN_ORDER
 }

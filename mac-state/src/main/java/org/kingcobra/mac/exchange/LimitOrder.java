@@ -3,8 +3,6 @@ package org.kingcobra.mac.exchange;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.mac.exchange.wire.OrderEntry;
 
 /**
  * An order to trade at a price or better. Id, price and quantity are positive.
@@ -14,8 +12,6 @@ import org.kingcobra.mac.exchange.wire.OrderEntry;
  * @param quantity in shares
  */
 public record LimitOrder(long id, ClientId owner, String symbol, Side side, long price, long quantity) {
-    static final Codec<LimitOrder> CODEC = Codec.message(OrderEntry.parser(), LimitOrder::toWire, LimitOrder::of);
-
     /** The side of the book. */
     public enum Side {
         BUY,
@@ -23,10 +19,6 @@ public record LimitOrder(long id, ClientId owner, String symbol, Side side, long
 
         public Side opposite() {
             return this == BUY ? SELL : BUY;
-        }
-
-        static Side of(boolean buys) {
-            return buys ? BUY : SELL;
         }
     }
 
@@ -48,26 +40,5 @@ public record LimitOrder(long id, ClientId owner, String symbol, Side side, long
 
     LimitOrder withQuantity(long shares) {
         return new LimitOrder(id, owner, symbol, side, price, shares);
-    }
-
-    static LimitOrder of(OrderEntry wire) {
-        return new LimitOrder(
-                wire.getId(),
-                new ClientId(wire.getOwner()),
-                wire.getSymbol(),
-                Side.of(wire.getBuys()),
-                wire.getPrice(),
-                wire.getQuantity());
-    }
-
-    OrderEntry toWire() {
-        return OrderEntry.newBuilder()
-                .setId(id)
-                .setOwner(owner.key())
-                .setSymbol(symbol)
-                .setBuys(buys())
-                .setPrice(price)
-                .setQuantity(quantity)
-                .build();
     }
 }

@@ -2,7 +2,6 @@ package org.kingcobra.mac.exchange;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -12,13 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
-import org.kingcobra.mac.exchange.wire.OrderEntry;
-import org.kingcobra.mac.exchange.wire.OrderResult;
 
 /**
  * Limit order books with price-time priority, one per symbol. A trade takes the resting order's price. An order that
@@ -33,18 +30,6 @@ public final class OrderBook {
      * @param rests whether a remainder is in the book; if not, any remainder was cancelled
      */
     public record Placement(LimitOrder order, List<LimitOrder> fills, boolean rests) {
-        static final Codec<Placement> CODEC = Codec.message(
-                OrderResult.parser(),
-                one -> OrderResult.newBuilder()
-                        .setOrder(one.order.toWire())
-                        .addAllFills(Lists.transform(one.fills, LimitOrder::toWire))
-                        .setRests(one.rests)
-                        .build(),
-                wire -> new Placement(
-                        LimitOrder.of(wire.getOrder()),
-                        Lists.transform(wire.getFillsList(), LimitOrder::of),
-                        wire.getRests()));
-
         public Placement {
             fills = List.copyOf(fills);
         }
@@ -78,15 +63,6 @@ public final class OrderBook {
                 .thenComparing(Priority::side)
                 .thenComparingLong(Priority::rank)
                 .thenComparingLong(Priority::id);
-        static final Codec<Priority> CODEC = Codec.message(
-                OrderEntry.parser(),
-                key -> OrderEntry.newBuilder()
-                        .setSymbol(key.symbol)
-                        .setBuys(key.side == Side.BUY)
-                        .setPrice(key.rank)
-                        .setId(key.id)
-                        .build(),
-                wire -> new Priority(wire.getSymbol(), Side.of(wire.getBuys()), wire.getPrice(), wire.getId()));
 
         static Priority of(LimitOrder order) {
             return new Priority(
@@ -111,7 +87,8 @@ public final class OrderBook {
     }
 
     OrderBook(StateSpace space) {
-        ReplicatedMap<Priority, LimitOrder> orders = space.map("book", Priority.CODEC, LimitOrder.CODEC);
+        ReplicatedMap<Priority, LimitOrder> orders =
+                space.map("book", RecordCodec.of(Priority.class), RecordCodec.of(LimitOrder.class));
         resting = orders.view();
         put = orders::put;
         remove = orders::remove;

@@ -5,9 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Rational;
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.economy.price.CapitalisationIndex.Constituent;
-import org.kingcobra.mac.exchange.wire.StockEntry;
 
 /**
  * A listed stock. Its numbers are positive.
@@ -18,7 +16,6 @@ import org.kingcobra.mac.exchange.wire.StockEntry;
  * @param price in ticks: that of the last trade, or else of the listing
  */
 public record Stock(String symbol, ClientId issuer, long shares, long tick, long price) {
-    static final Codec<Stock> CODEC = Codec.message(StockEntry.parser(), Stock::toWire, Stock::of);
     private static final Pattern SYMBOL = Pattern.compile("[A-Z0-9]{1,16}");
 
     public Stock {
@@ -38,20 +35,5 @@ public record Stock(String symbol, ClientId issuer, long shares, long tick, long
 
     Stock withPrice(long ticks) {
         return new Stock(symbol, issuer, shares, tick, ticks);
-    }
-
-    static Stock of(StockEntry wire) {
-        return new Stock(
-                wire.getSymbol(), new ClientId(wire.getIssuer()), wire.getShares(), wire.getTick(), wire.getPrice());
-    }
-
-    StockEntry toWire() {
-        return StockEntry.newBuilder()
-                .setSymbol(symbol)
-                .setIssuer(issuer.key())
-                .setShares(shares)
-                .setTick(tick)
-                .setPrice(price)
-                .build();
     }
 }

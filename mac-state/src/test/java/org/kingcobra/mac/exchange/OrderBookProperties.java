@@ -68,7 +68,7 @@ class OrderBookProperties {
                     id,
                     owner,
                     "S" + random.nextInt(2),
-                    Side.of(random.nextBoolean()),
+                    random.nextBoolean() ? Side.BUY : Side.SELL,
                     1L + random.nextInt(4),
                     1L + random.nextInt(5));
             TimeInForce timeInForce =

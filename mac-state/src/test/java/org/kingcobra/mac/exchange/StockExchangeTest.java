@@ -2,6 +2,7 @@ package org.kingcobra.mac.exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.exchange.LimitOrder.TimeInForce.GOOD_TILL_CANCELLED;
 import static org.kingcobra.mac.exchange.LimitOrder.TimeInForce.IMMEDIATE_OR_CANCEL;
@@ -26,10 +27,10 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Status;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -38,19 +39,20 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.DirectClient;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.economy.price.CapitalisationIndex;
+import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
+import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
+import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
-import org.kingcobra.mac.exchange.wire.ExchangeCommand;
-import org.kingcobra.mac.exchange.wire.PlaceOrder;
 
 class StockExchangeTest {
     private static final Identity ISSUER = ServiceHarness.identity("issuer");
@@ -70,19 +72,19 @@ class StockExchangeTest {
     }
 
     private ExchangeClient as(Identity who) {
-        return new ExchangeClient(new DirectClient(replica, who));
+        return new ExchangeClient(replica.client(who));
     }
 
     private static <T> T done(CompletableFuture<Answer<T>> answer) {
         return answer.join().orThrow();
     }
 
-    private static <T> void refused(Status status, CompletableFuture<Answer<T>> answer) {
-        assertEquals(status, answer.join().status());
+    private static <T> void refused(Enum<?> status, CompletableFuture<Answer<T>> answer) {
+        assertEquals(status.name(), answer.join().status().name());
     }
 
     private List<CoinId> mint(Identity who, long denomination, int count) {
-        long first = done(new MacClient(new DirectClient(replica, ISSUER)).mint(denomination, count, who.id()))
+        long first = done(new MacClient(replica.client(ISSUER)).mint(denomination, count, who.id()))
                 .serial();
         return LongStream.range(first, first + count).mapToObj(CoinId::new).toList();
     }
@@ -100,10 +102,8 @@ class StockExchangeTest {
     }
 
     private void askOneShareOften(int times) {
-        ExchangeCommand ask = ExchangeCommand.newBuilder()
-                .setPlace(PlaceOrder.newBuilder().setSymbol("KC").setPrice(1).setQuantity(1))
-                .build();
-        replica.executeTogether(ISSUER, StockExchange.TAG, Collections.nCopies(times, ask.toByteString()))
+        PlaceOrder ask = new PlaceOrder("KC", Side.SELL, 1, 1, GOOD_TILL_CANCELLED, List.of());
+        replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(times, NamedRequest.payloadOf(ask)))
                 .forEach(Reply::orThrow);
     }
 
@@ -206,12 +206,9 @@ class StockExchangeTest {
         refused(ExchangeStatus.STOCK_ALREADY_LISTED, as(ISSUER).list(STOCK));
         refused(ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET, sell(ISSUER, 1, 1));
         List<ByteString> listings = IntStream.range(1, StockExchange.STOCKS_MAX)
-                .mapToObj(i -> ExchangeCommand.newBuilder()
-                        .setList(new Stock("S" + i, ANN.id(), 1, 1, 1).toWire())
-                        .build()
-                        .toByteString())
+                .mapToObj(i -> NamedRequest.payloadOf(new ListStock(new Stock("S" + i, ANN.id(), 1, 1, 1))))
                 .toList();
-        replica.executeTogether(ISSUER, StockExchange.TAG, listings).forEach(Reply::orThrow);
+        replica.executeTogether(ISSUER, NamedRequest.TAG, listings).forEach(Reply::orThrow);
         refused(ExchangeStatus.TOO_MANY_STOCKS, as(ISSUER).list(new Stock("X", ANN.id(), 1, 1, 1)));
     }
 
@@ -227,9 +224,10 @@ class StockExchangeTest {
                 ExchangeStatus.COINS_DO_NOT_FIT_THE_ORDER,
                 as(BOB).buy("KC", 1, 1, mint(BOB, 1, 1), GOOD_TILL_CANCELLED));
         refused(ExchangeStatus.TOO_FEW_SHARES, sell(ISSUER, 1, 999));
-        refused(HostStatus.MALFORMED_COMMAND, as(ISSUER).sell("KC", Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED));
-        refused(HostStatus.MALFORMED_COMMAND, sell(ISSUER, 1, -1));
-        refused(HostStatus.MALFORMED_COMMAND, as(ANN).orders("KC", Side.BUY, -1));
+        assertThrows(
+                IllegalArgumentException.class, () -> as(ISSUER).sell("KC", Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED));
+        assertThrows(IllegalArgumentException.class, () -> sell(ISSUER, 1, -1));
+        assertThrows(IllegalArgumentException.class, () -> as(ANN).orders("KC", Side.BUY, -1));
         assertEquals(before, replica.stateRoots().get(StockExchange.NAME));
         assertEquals(5, ledger().balance(ANN.id()));
     }
@@ -238,8 +236,8 @@ class StockExchangeTest {
     void onlyItsOwnersCancellationFreesTheCoinsOfABid() {
         open(9, 9);
         long id = done(buy(ANN, 2, 3)).order().id();
-        ByteString release = LedgerCommands.release(new EscrowId(StockExchange.TAG, Codec.LONG.encode(id)));
-        assertTrue(replica.execute(ANN, Ledger.TAG, release).is(ExchangeStatus.ESCROW_BACKS_AN_ORDER));
+        Money.Release release = new Money.Release(new EscrowId(StockExchange.TAG, Codec.LONG.encode(id)));
+        assertTrue(replica.execute(ANN, release).is(ExchangeStatus.ESCROW_BACKS_AN_ORDER));
         refused(ExchangeStatus.ORDER_UNKNOWN, as(BOB).cancel(id));
         assertEquals(0, ledger().balance(ANN.id()));
         done(as(ANN).cancel(id));
@@ -258,15 +256,32 @@ class StockExchangeTest {
     }
 
     @Test
-    void dustOrdersBoundASweepAndExpiredOnesNeverTrade() {
+    void dustOrdersBoundASweepAndReturnTheirSharesWhenTheyExpire() {
         open(200, 200);
         askOneShareOften(160);
         Placement sweep = done(buy(ANN, 1, 150));
         assertEquals(StockExchange.MATCHES_MAX, sweep.fills().size());
         assertFalse(sweep.rests());
-        replica.advanceTo(START_MICROS + 1_000); // removes only half of the rest
-        assertEquals(List.of(), done(buy(ANN, 1, 1)).fills());
+        replica.advanceTo(START_MICROS + 1_000);
         assertEquals(STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ANN).shares("KC", ISSUER.id())));
+    }
+
+    @Test
+    void expiredOrdersNeverTradeWhileTheyWaitForTheirTimers() {
+        open(4_096, 4_096);
+        done(as(ISSUER).list(new Stock("MANY", ISSUER.id(), 4_096, 5, 1)));
+        ByteString ask =
+                NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED, List.of()));
+        for (int i = 0; i < 16; i++) {
+            replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(256, ask))
+                    .forEach(Reply::orThrow);
+        }
+        replica.advanceTo(START_MICROS + 1_000);
+        assertFalse(done(as(ANN).orders("MANY", Side.SELL, 0)).isEmpty());
+        assertEquals(
+                List.of(),
+                done(as(ANN).buy("MANY", 1, 1, mint(ANN, 5, 1), IMMEDIATE_OR_CANCEL))
+                        .fills());
     }
 
     @Test
@@ -284,7 +299,7 @@ class StockExchangeTest {
             Client issuer = group.client(ISSUER);
             ExchangeClient seller = new ExchangeClient(issuer);
             CompletableFuture<Placement> traded = new CompletableFuture<>();
-            CompletableFuture<ExchangeClient.Cancellation> cancelled = new CompletableFuture<>();
+            CompletableFuture<Cancellation> cancelled = new CompletableFuture<>();
             seller.onTrades("KC", traded::complete);
             seller.onCancellations(cancelled::complete);
             done(seller.list(STOCK));
@@ -294,7 +309,7 @@ class StockExchangeTest {
                     done(new ExchangeClient(group.client(ANN)).buy("KC", 1, 1, List.of(coin), IMMEDIATE_OR_CANCEL)),
                     traded.get());
             done(seller.cancel(ask.id()));
-            assertEquals(new ExchangeClient.Cancellation(ask.withQuantity(9), "cancelled"), cancelled.get());
+            assertEquals(new Cancellation(ask.withQuantity(9), "cancelled"), cancelled.get());
             Stock now = done(seller.stock("KC"));
             CapitalisationIndex index =
                     CapitalisationIndex.startingAt(Rational.of(100), Map.of("KC", STOCK.constituent()));

@@ -1,0 +1,34 @@
+package org.kingcobra.mac;
+
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/** Decodes slips, transactions and proofs, which travel as bytes also outside the group. */
+final class Encodings {
+    private Encodings() {}
+
+    /** The record that bytes from anybody are, or why they are none. */
+    static <T> Decoded<T> decode(Class<T> type, ByteString bytes) {
+        try {
+            return Decoded.valid(RecordCodec.of(type).decodeRequest(bytes, RecordCodec.NEWEST));
+        } catch (MalformedStateException e) {
+            return Decoded.invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A value in a request. The refusal leaves the reason out, because that may be a library's text. */
+    static <T> T orRefuse(Decoded<T> decoded, String expected) {
+        return decoded.toOptional().orElseThrow(() -> new RefusedException(HostStatus.MALFORMED_COMMAND, expected));
+    }
+
+    /** A value on which f+1 replicas agree. */
+    static <T> T trusted(Decoded<T> decoded) {
+        return decoded.match(value -> value, reason -> {
+            throw new IllegalStateException(reason + ": use the group's version of the library");
+        });
+    }
+}

@@ -1,0 +1,197 @@
+package org.kingcobra.mac;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.state.SpaceRoots;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
+import org.kingcobra.mac.LedgerQueries.Balance;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.CoinState;
+import org.kingcobra.mac.LedgerQueries.HeldCoin;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsPage;
+import org.kingcobra.mac.LedgerQueries.HopPage;
+import org.kingcobra.mac.LedgerQueries.HopRow;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.ledger.Coins;
+import org.kingcobra.mac.ledger.Hop;
+
+/** Answers the questions about coins, balances and trails. */
+final class QueryDesk {
+    /** Coins that one question about holdings passes at most: some 6 ms. */
+    static final int PASSED_MAX = 1 << 22;
+
+    /** To find a participant by their key. */
+    private static final int PARTICIPANT_STEPS = 96;
+    /** To look a coin and its holder up. */
+    private static final int COIN_STEPS = 48;
+    /** To look up a coin whose holder is known. */
+    private static final int HELD_COIN_STEPS = 8;
+    /** Coins that are passed in one step. */
+    static final int PASSED_PER_STEP = 32;
+    /** To digest the smallest state and answer with the roots of its collections. */
+    private static final int OPENING_STEPS = 16_384;
+    /** To digest an open escrow's place in the state; a coin's and a participant's take one step. */
+    private static final int ESCROW_STEPS = 6;
+    /** A hop and its receiver with their proofs. */
+    private static final int PROVED_HOP_STEPS = 1_024;
+
+    /** To read one hop from the archive, and to find its receiver's key. */
+    private static final int HOP_STEPS = 96;
+    /** To read the archive's blocks at both ends of a page. */
+    private static final int PAGE_STEPS = 1_024;
+
+    private final LedgerState state;
+    private final Escrows escrows;
+    private final StateRootProofs rootProofs;
+
+    QueryDesk(LedgerState state, Escrows escrows, StateRootProofs rootProofs) {
+        this.state = state;
+        this.escrows = escrows;
+        this.rootProofs = rootProofs;
+    }
+
+    List<Balance> balances(BalancesOf query) {
+        state.work.spend((long) PARTICIPANT_STEPS * query.participants().size());
+        return query.participants().stream()
+                .map(state.participants::number)
+                .map(number -> new Balance(number == 0 ? 0 : state.participants.balance(number), number))
+                .toList();
+    }
+
+    List<CoinState> holders(HoldersOf query) {
+        state.work.spend((long) COIN_STEPS * query.coins().size());
+        return query.coins().stream().map(this::stateOf).toList();
+    }
+
+    private CoinState stateOf(CoinId id) {
+        if (!state.exists(id.serial())) {
+            throw new RefusedException(LedgerStatus.COIN_UNKNOWN, id.toString());
+        }
+        int coin = (int) id.serial();
+        return new CoinState(state.owner(coin), state.position(coin), state.value(coin), condition(coin));
+    }
+
+    private CoinCondition condition(int coin) {
+        if (state.coins.isRetired(coin)) {
+            return state.coins.isReaped(coin) ? CoinCondition.REAPED : CoinCondition.RETIRED;
+        }
+        return state.coins.isEscrowed(coin) ? CoinCondition.IN_ESCROW : CoinCondition.FREE;
+    }
+
+    /** Passes all coins from a serial number upwards, so many at a time: no index has to be kept while coins move. */
+    HoldingsPage holdings(HoldingsOf query) {
+        int holder = state.participants.number(query.holder());
+        List<HeldCoin> held = new ArrayList<>();
+        int all = state.coins.count() + 1;
+        int coin = (int) Math.min(all, Math.max(1, query.fromSerial()));
+        int end = holder == 0 ? coin : (int) Math.min(all, (long) coin + PASSED_MAX);
+        state.work.spend(PARTICIPANT_STEPS + (end - coin) / PASSED_PER_STEP);
+        int next = state.coins.find(holder, coin, end);
+        for (; next < end && held.size() < LedgerQueries.ASKED_MAX; next = state.coins.find(holder, next + 1, end)) {
+            state.work.spend(HELD_COIN_STEPS);
+            if (state.coins.isFree(next)) {
+                held.add(new HeldCoin(new CoinId(next), state.position(next), state.value(next)));
+            }
+        }
+        return new HoldingsPage(held, holder != 0 && next < all ? next : 0);
+    }
+
+    HopPage hops(HopsAfter query) {
+        RefusedException.unless(
+                query.after() <= state.hops.size() - query.count(),
+                HostStatus.MALFORMED_COMMAND,
+                "expected existing hops");
+        state.work.spend(PAGE_STEPS + (long) HOP_STEPS * query.count());
+        List<HopRow> rows = new ArrayList<>();
+        List<ClientId> receivers = new ArrayList<>();
+        Map<Integer, Integer> places = new TreeMap<>();
+        for (int i = 1; i <= query.count(); i++) {
+            Hop hop = state.hops.hop(query.after() + i);
+            int place = places.computeIfAbsent(hop.receiver(), number -> {
+                receivers.add(state.participants.id(number));
+                return receivers.size() - 1;
+            });
+            int serial = (int) hop.serial();
+            long value = hop.position() == 0 ? state.value(serial) : 0;
+            rows.add(new HopRow(serial, hop.position(), hop.kind(), hop.sequence(), place, value));
+        }
+        return new HopPage(rows, receivers);
+    }
+
+    ByteString proveTrail(ProveTrail command, Invocation call) {
+        long steps = (long) OPENING_STEPS
+                + state.coins.count()
+                + state.participants.size()
+                + (long) ESCROW_STEPS * escrows.all().size();
+        state.work.spend(Math.min(steps, StateRootProofs.STEPS_MAX));
+        Trail trail = trail(new TrailOf(command.coin(), command.fromHop()));
+        SpaceRoots opening = rootProofs
+                .open(call.nowMicros(), steps)
+                .orElseThrow(() -> new RefusedException(LedgerStatus.OPENED_A_MOMENT_AGO));
+        return new TrailProof(trail, opening).encode();
+    }
+
+    Trail trail(TrailOf query) {
+        long serial = query.coin().serial();
+        RefusedException.unless(state.exists(serial), LedgerStatus.COIN_UNKNOWN);
+        int limit = Math.min(Trail.HOPS_MAX, state.position((int) serial) + 1);
+        state.work.spend((long) limit * PROVED_HOP_STEPS);
+        Trail trail = trail(serial, query.fromHop(), limit)
+                .orElseThrow(() -> new RefusedException(LedgerStatus.COIN_UNKNOWN));
+        // at most 128 hops, so they may be counted afterwards; a proof reads the block and its path
+        trail.steps()
+                .forEach(step ->
+                        state.work.spend(2L * state.hops.archiveSteps(step.hop().index() + 1)));
+        return trail;
+    }
+
+    /** The newest hops, as far as each is the coin's and at the position that leads on from the one before. */
+    HopPath path(long serial) {
+        if (!state.exists(serial)) {
+            return new HopPath(0, List.of());
+        }
+        long newest = state.coins.newest((int) serial);
+        int position = state.position((int) serial);
+        int claimed = Math.min(Trail.HOPS_MAX, position + 1);
+        List<ClientId> holders = new ArrayList<>();
+        long hop = Coins.hop(newest);
+        for (int i = 0; i < claimed && hop != 0; i++) {
+            if (state.hops.serial(hop) != serial || state.hops.position(hop) != position - i) {
+                break;
+            }
+            state.work.count(state.hops.archiveSteps(hop));
+            holders.add(state.participants.id(state.hops.receiver(hop)));
+            hop = state.hops.previous(hop);
+        }
+        return new HopPath(claimed, holders);
+    }
+
+    /** From a hop of the coin's, or from the newest if {@code fromHop} is 0. */
+    Optional<Trail> trail(long serial, long fromHop, int limit) {
+        if (!state.exists(serial)) {
+            return Optional.empty();
+        }
+        boolean known = fromHop >= 1 && fromHop <= state.hops.size() && state.hops.serial(fromHop) == serial;
+        if (fromHop != 0 && !known) {
+            return Optional.empty();
+        }
+        long hop = known ? fromHop : Coins.hop(state.coins.newest((int) serial));
+        List<Trail.Step> steps = new ArrayList<>();
+        while (hop != 0 && steps.size() < limit) {
+            steps.add(new Trail.Step(state.hops.proof(hop), state.participants.proof(state.hops.receiver(hop))));
+            hop = state.hops.position(hop) == 0 ? 0 : state.hops.previous(hop); // a coin out of change begins there
+        }
+        return Optional.of(new Trail(state.roots(), steps, hop));
+    }
+}

@@ -1,0 +1,69 @@
+package org.kingcobra.mac.exchange;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.math.LongMath;
+import java.util.List;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.exchange.LimitOrder.Side;
+import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
+import org.kingcobra.mac.exchange.OrderBook.Placement;
+
+/** The commands, queries and events of the {@link StockExchange}; {@link ExchangeClient} sends them for you. Prices are in ticks. */
+public final class ExchangeRequests {
+    private ExchangeRequests() {}
+
+    /** Lists a stock. Only the authority may. */
+    public record ListStock(Stock stock) implements Command<Done> {}
+
+    /**
+     * Places an order of at most {@link StockExchange#ORDER_TICKS_MAX} ticks. If it trades, its answer is also published
+     * about its symbol.
+     *
+     * @param coins of a bid: price times quantity coins of one tick each. They pay in list order, and unneeded ones stay free
+     */
+    public record PlaceOrder(
+            String symbol, Side side, long price, long quantity, TimeInForce timeInForce, List<CoinId> coins)
+            implements Command<Placement> {
+        public PlaceOrder {
+            checkArgument(
+                    price > 0 && quantity > 0,
+                    "expected a positive price and quantity, got %s and %s",
+                    price,
+                    quantity);
+            long ticks = LongMath.saturatedMultiply(price, quantity);
+            checkArgument(
+                    ticks <= StockExchange.ORDER_TICKS_MAX,
+                    "expected an order of at most %s ticks, got %s; split it",
+                    StockExchange.ORDER_TICKS_MAX,
+                    ticks);
+        }
+    }
+
+    /** Cancels an order of the client. */
+    public record CancelOrder(long id) implements Command<Done> {}
+
+    /** Asks for a stock with its last price. */
+    public record StockOf(String symbol) implements Query<Stock> {}
+
+    /** Asks for an owner's shares outside open orders. */
+    public record SharesOf(String symbol, ClientId owner) implements Query<Long> {}
+
+    /** Asks for up to {@link StockExchange#PAGE_ORDERS} resting orders, best first, after the first {@code skip}. */
+    public record OrdersOf(String symbol, Side side, int skip) implements Query<List<LimitOrder>> {
+        public OrdersOf {
+            checkArgument(skip >= 0, "expected a skip of at least 0, got %s", skip);
+        }
+    }
+
+    /**
+     * The untraded part of a resting order left the book.
+     *
+     * @param reason "cancelled", "expired", "self-trade", "displaced", or the ledger's status for coins that cannot move
+     */
+    public record Cancellation(LimitOrder remainder, String reason) {}
+}
