@@ -1,6 +1,5 @@
 package org.kingcobra.mac.exchange;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
@@ -135,7 +134,8 @@ public final class StockExchange {
         if (!placement.fills().isEmpty()) {
             stocks.put(
                     stock.symbol(),
-                    stock.withPrice(Iterables.getLast(placement.fills()).price()));
+                    stock.withPrice(
+                            placement.fills().get(placement.fills().size() - 1).price()));
             call.publish(stock.symbol(), placement);
         }
         return placement;
