@@ -145,7 +145,7 @@ public final class MarketClient {
         return client.submit(new ListSuggestions(fromNumber));
     }
 
-    /** Hears every new request of a type, whoever its provider is, as {@link Client#subscribe} says. */
+    /** Hears every new request of a type, for any provider, as {@link Client#subscribe} says. */
     public Client.Subscription onRequests(TypeId type, Consumer<ServiceRequest> listener) {
         return client.on(RequestOpened.class, MarketEvents.subject(type), event -> listener.accept(event.request()));
     }

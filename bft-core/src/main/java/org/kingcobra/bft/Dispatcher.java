@@ -10,7 +10,7 @@ import org.kingcobra.bft.schema.ApiSchema;
  */
 public interface Dispatcher extends Service {
     /**
-     * What the types of one request, event, timer or collection look like from a version on.
+     * A hash of the types of one request, event, timer or collection, from a version on.
      *
      * @param name such as {@code Reserve} or {@code map stock}
      */

@@ -3,7 +3,7 @@ package org.kingcobra.bft;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * What a client asks of a typed service: a {@link Command} or a {@link Query}. It is a record or an enum of the types that
+ * A client's request to a typed service: a {@link Command} or a {@link Query}. It is a record or an enum of the types that
  * {@link RecordCodec} lists. The group routes it by its name.
  *
  * @param <R> the type of the answer

@@ -101,7 +101,7 @@ public final class JointTransaction {
         }
     }
 
-    /** What became of a transaction. */
+    /** The outcome of a transaction. */
     public enum Outcome {
         /** All parts were executed. */
         COMMITTED,

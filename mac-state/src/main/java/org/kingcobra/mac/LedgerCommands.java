@@ -125,7 +125,7 @@ public final class LedgerCommands {
         return TransferColumns.of(spends).each();
     }
 
-    /** What a payment that was made here spends. */
+    /** The coins that a payment made here spends. */
     static List<Spend> spends(ByteString payment) {
         try {
             LedgerCommand command = LedgerCommand.parseFrom(payment);

@@ -29,7 +29,7 @@ public final class LedgerQueries {
     }
 
     /**
-     * What a participant can spend.
+     * The value that a participant can spend.
      *
      * @param participant the number by which a transfer may name it; 0 if it never had a coin
      */

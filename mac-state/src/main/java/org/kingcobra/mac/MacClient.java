@@ -131,7 +131,7 @@ public final class MacClient {
                 .thenApply(answer -> answer.is(LedgerStatus.ALREADY_COMMITTED) ? Answer.done(Done.DONE) : answer);
     }
 
-    /** What became of a transaction, signed or not. It is refused if the terms name another ledger. */
+    /** The outcome of a transaction, signed or not. It is refused if the terms name another ledger. */
     public CompletableFuture<Answer<JointTransaction.Outcome>> outcome(JointTransaction transaction) {
         return transaction.isFor(groupId())
                 ? client.submit(new OutcomeOf(transaction))
@@ -271,7 +271,7 @@ public final class MacClient {
         return client.submit(new Reap());
     }
 
-    /** What a participant can spend. */
+    /** The value that a participant can spend. */
     public CompletableFuture<Answer<Long>> balance(ClientId participant) {
         return client.submit(new BalancesOf(List.of(participant)))
                 .thenApply(answer -> answer.map(balances -> balances.get(0).value()));

@@ -2,7 +2,7 @@ package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
 
-/** What became of a payment slip that the ledger did not refuse. Only {@link Paid} means that its receiver has the coins. */
+/** The outcome of a payment slip that the ledger did not refuse. Only {@link Paid} means that its receiver has the coins. */
 public sealed interface Redeemed {
     /** The receiver has all coins of the slip. */
     record Paid() implements Redeemed {}

@@ -26,7 +26,7 @@ import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * What a typed service declares in its constructor: its state, and a handler for each command, query and timer.
+ * A typed service makes its declarations here, in its constructor: its state, and a handler for each command, query and timer.
  *
  * <pre>{@code
  * Counter(Definition service) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.StateSpace;
 
-/** What the maps, cells and timers of one typed service share: its space, its version, and the charges for writing. */
+/** The maps, cells and timers of one typed service share its space, its version, and the charges for writing. */
 final class ServiceState {
     /** Encoding or decoding a value costs a step for this many bytes. */
     static final int BYTES_PER_STEP = 4;

@@ -45,7 +45,7 @@ final class StorageQuota {
         capacityByVersion.put(since, bytes);
     }
 
-    /** What an entry of this encoded size is charged. */
+    /** The charge for an entry of this encoded size. */
     static int chargedBytes(int encodedBytes) {
         return ENTRY_BYTES + (encodedBytes + GRAIN_BYTES - 1) / GRAIN_BYTES * GRAIN_BYTES;
     }

@@ -35,7 +35,7 @@ import org.kingcobra.sim.check.Model.Order;
  * the workload's {@link Model}, and compares every answer. Stops at the first that differs, since all later ones may.
  */
 final class Reexecution implements Check, Order {
-    /** What is mounted, how many clients are remembered, how it must answer, and what need not have been asked for. */
+    /** The mounts, how many clients are remembered, how it must answer, and what need not have been asked for. */
     record Services(
             Set<Integer> tags,
             HostRules rules,

@@ -12,7 +12,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /**
- * What a generator draws one client's next request from. A generator must use no other source of chance and keep no state,
+ * A generator draws one client's next request from this. A generator must use no other source of chance and keep no state,
  * so that a schedule can be replayed.
  */
 public final class Draw {

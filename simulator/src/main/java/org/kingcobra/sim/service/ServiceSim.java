@@ -145,7 +145,7 @@ public final class ServiceSim<S> {
         return this;
     }
 
-    /** What the simulation runs. Later calls of the other methods change it too. */
+    /** The workload of the simulation. Later calls of the other methods change it too. */
     public Workload workload() {
         return new ServiceWorkload(this, Size.USUAL);
     }

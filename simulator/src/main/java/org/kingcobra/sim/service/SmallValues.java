@@ -77,7 +77,7 @@ final class SmallValues {
         }
     }
 
-    /** What a field is about. It is {@code hold} for {@code Hold.id}, and for any field named {@code hold} or {@code holdId}. */
+    /** The subject of a field. It is {@code hold} for {@code Hold.id}, and for any field named {@code hold} or {@code holdId}. */
     private static String subject(String owner, Field field) {
         return Ascii.toLowerCase(
                 field.name().equals("id") ? owner : field.name().replaceFirst("Id$", ""));

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
 
-/** What the oracle has executed, and the lines of a report that show it as records. Texts are made only for a report. */
+/** The oracle's executed commands, and the lines of a report that show them as records. Texts are made only for a report. */
 final class Transcript {
     private static final int STEPS_SHOWN = 10;
     private static final int ENTRIES_SHOWN = 10;

@@ -16,7 +16,7 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.timeline.FaultWords.NodeNames;
 import org.kingcobra.sim.workload.Workloads;
 
-/** What a run came to, in 5 to 15 lines and the details of a violation. */
+/** The outcome of a run, in 5 to 15 lines and the details of a violation. */
 public final class ReportText {
     /** Lines for faults: where there are more, the last says how many. */
     static final int FAULT_LINES = 4;
@@ -48,7 +48,7 @@ public final class ReportText {
                 : "@SimTest(replay = \"" + scenario + "\")";
     }
 
-    /** What was violated, in which group, under which faults; at most 11 lines beside details. */
+    /** The violation, its group and its faults; at most 11 lines beside details. */
     public static List<String> summary(SimReport report) {
         return new ReportText(report).write();
     }

@@ -91,7 +91,7 @@ public record StateMachineWorkload(
     }
 
     /**
-     * What is asked of a user's state machine, seen at the one that executes each operation once and in order. I17: a refusal
+     * The demands on a user's state machine, seen at the one that executes each operation once and in order. I17: a refusal
      * changes nothing. I21: the test's own invariant holds.
      */
     static final class MachineRules implements Model {

@@ -29,7 +29,7 @@ public record OrderSettings(
         Shortcuts shortcuts,
         long pingTimeoutMicros,
         long deferralBytesMax) {
-    /** What the log holds for a batch besides its envelopes: votes, certificates and chain heads, rounded up. */
+    /** The log's bytes for a batch besides its envelopes: votes, certificates and chain heads, rounded up. */
     public static final int BATCH_OVERHEAD_BYTES = 2 << 10;
 
     private static final int PING_TIMEOUTS_PER_LEADER_TIMEOUT = 12;
