@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /** What a service may do beside changing its own state while it executes a command. */
 public interface Context {
@@ -40,6 +41,11 @@ public interface Context {
         return forward(NamedRequest.TAG, request);
     }
 
+    /** The version in force of the typed service that handles requests of this name, in which {@link #call} encodes them. */
+    default int versionFor(String requestName) {
+        return RecordCodec.NEWEST;
+    }
+
     /** The tag of the service that made the request at hand by {@link #call}. Empty if a client made it. */
     default OptionalInt caller() {
         return OptionalInt.empty();
@@ -58,7 +64,7 @@ public interface Context {
 
     /**
      * For {@link Service#onTime}: runs a step that stands or falls by itself, with the work that one client may ask of a batch.
-     * An exception or too much work is logged, and becomes the reply {@link HostStatus#SERVICE_FAILED}.
+     * An exception, too much work or a listener's refusal is logged, and becomes the reply {@link HostStatus#SERVICE_FAILED}.
      *
      * @param cause the step and its calls run as this command
      * @param description names the step in the log

@@ -10,6 +10,7 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.LedgerCommands.CoinAt;
@@ -240,16 +241,30 @@ final class EscrowDesk {
         return call.caller().equals(OptionalInt.of(escrow.issuer()));
     }
 
-    void onTime(long nowMicros, Context context) {
+    void onTime(Ordered reading, Context context) {
         int coins = 0;
         for (int i = 0; i < REFUNDS_PER_TICK_MAX && coins < REFUNDED_COINS_PER_TICK_MAX; i++) {
-            Optional<EscrowId> due = escrows.due(nowMicros);
+            Optional<EscrowId> due = escrows.due(reading.agreedTimeMicros());
             if (due.isEmpty()) {
                 return;
             }
             Escrow escrow = escrows.find(due.get()).orElseThrow();
             coins += escrow.lockedCount();
-            refundAndTell(due.get(), escrow, true, context);
+            refundAtDeadline(due.get(), escrow, reading, context);
+        }
+    }
+
+    /** If a listener refuses or throws, the refund stands without its event. So no listener can keep any coins locked. */
+    private void refundAtDeadline(EscrowId id, Escrow escrow, Ordered reading, Context context) {
+        state.books.balance();
+        Reply heard = context.attempt(reading, () -> "the refund of " + id, own -> {
+            refundAndTell(id, escrow, true, own);
+            state.books.balance();
+            return Reply.DONE;
+        });
+        if (!heard.effective()) {
+            state.books.undone();
+            var unusedValue = escrows.refund(id, escrow);
         }
     }
 

@@ -176,7 +176,7 @@ public final class Ledger implements Service, StakeRegistry {
         state.books.undone(); // as before a command
         state.onTime(cause.agreedTimeMicros());
         transactionDesk.onTime(cause.agreedTimeMicros());
-        escrowDesk.onTime(cause.agreedTimeMicros(), context);
+        escrowDesk.onTime(cause, context);
         reaper.onTime(cause.agreedTimeMicros());
         state.books.balance();
     }

@@ -49,6 +49,9 @@ class MoneyTest {
                     space -> (command, context) -> context.forward(NamedRequest.TAG, command.payload())),
             Services.mount("shop", service -> {
                 service.command(Run.class, (run, call) -> answers.add(next.apply(call)));
+                service.on(
+                        EscrowRefunded.class,
+                        (refund, call) -> call.require(!refund.payer().equals(BOB.id()), Refusal.CHANGED_ITS_MIND));
                 service.timer(Run.class, (run, call) -> answers.add(next.apply(call)));
                 return this;
             }));
@@ -154,6 +157,16 @@ class MoneyTest {
         };
         cast.harness.advance(MINUTE);
         assertEquals(List.of(5L, 115L, 0L), balances());
+    }
+
+    @Test
+    void aListenerThatRefusesARefundKeepsNoCoinsLocked() {
+        viaShop(BOB, new Money.HoldCoins(CAROL.id(), List.of(new CoinId(3)), MINUTE));
+        viaShop(ALICE, new Money.HoldCoins(CAROL.id(), List.of(new CoinId(1)), MINUTE.plusSeconds(1)));
+        cast.harness.expectingFailures().advance(MINUTE.plusSeconds(1));
+        assertEquals(List.of(20L, 100L, 0L), balances());
+        assertEquals(List.of(), cast.ledger().audit());
+        assertEquals(1, cast.harness.failures().size());
     }
 
     @Test

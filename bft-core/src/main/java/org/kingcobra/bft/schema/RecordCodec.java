@@ -183,7 +183,7 @@ public final class RecordCodec<T> implements Codec<T> {
         } catch (MalformedStateException e) {
             throw new IllegalArgumentException(
                     "expected the constructor of " + name
-                            + " to accept its own fields, and newer ones as zero or empty",
+                            + " to accept its own fields, and to leave newer ones zero or empty",
                     e);
         }
     }

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.service;
 
 import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -84,12 +85,17 @@ public final class Invocation {
 
     /** As {@link #after}, with a delay in microseconds. */
     public TimerId afterMicros(long delayMicros, Object value) {
-        return service.timers().set(LongMath.saturatedAdd(nowMicros(), delayMicros), value, client());
+        return set(LongMath.saturatedAdd(nowMicros(), delayMicros), value);
     }
 
     /** As {@link #after}, at a moment. */
     public TimerId at(Instant time, Object value) {
-        return service.timers().set(micros(Duration.ofSeconds(time.getEpochSecond(), time.getNano())), value, client());
+        return set(micros(Duration.ofSeconds(time.getEpochSecond(), time.getNano())), value);
+    }
+
+    /** A time in the past counts as now. Otherwise a client could put its timers before all others, again and again. */
+    private TimerId set(long dueMicros, Object value) {
+        return service.timers().set(Math.max(nowMicros(), dueMicros), value, client());
     }
 
     private static long micros(Duration duration) {
@@ -128,7 +134,9 @@ public final class Invocation {
      * @throws RefusedException if that service refuses. Unless the handler catches it, the whole command is refused alike
      */
     public <R> R call(Request<R> request) {
-        Reply reply = context.call(NamedRequest.payloadOf(request));
+        RecordCodec<Object> codec = RecordCodec.ofValue(request);
+        ByteString body = codec.encode(request, context.versionFor(codec.name()));
+        Reply reply = context.call(new NamedRequest(codec.name(), body).encode());
         return NamedRequest.answer(request, reply).orThrow();
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
@@ -8,6 +10,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.schema.KeyCodec;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -92,6 +95,11 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         if (!state.admitsWrite(name, since)) {
             return;
         }
+        checkState(
+                !state.isDefining() || since == Mount.FIRST_VERSION,
+                "the constructor cannot fill %s, which is new in version %s: fill it in a command",
+                name,
+                since);
         int version = state.versionFor(since);
         int keyBytes = old != null
                 ? old.keyBytes()

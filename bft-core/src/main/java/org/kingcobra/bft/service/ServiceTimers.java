@@ -46,7 +46,7 @@ final class ServiceTimers {
         if (!service.hasTimerInForce(codec.name())) {
             return new TimerId(0, 0);
         }
-        TimerId id = new TimerId(Math.max(0, dueMicros), lastNumber.get() + 1);
+        TimerId id = new TimerId(dueMicros, lastNumber.get() + 1);
         pending.put(id, new Pending(client, codec.name(), service.state().encode(codec, value), 0));
         lastNumber.set(id.number());
         return id;

@@ -189,6 +189,15 @@ class TypedServiceTest {
     }
 
     @Test
+    void aBackdatedTimerDoesNotOvertakeOneThatIsDue() {
+        harness.advance(Duration.ofDays(2));
+        alice.call(new Remind(Duration.ZERO, new Due("first", Ending.WELL)));
+        alice.call(new Remind(Duration.ofDays(-1), new Due("backdated", Ending.WELL)));
+        harness.advance(Duration.ofSeconds(1));
+        assertEquals(List.of("first", "backdated"), log());
+    }
+
+    @Test
     void aThrowingTimerIsRetriedLessAndLessOftenAndBlocksNoOther() {
         harness.expectingFailures();
         TimerId broken = alice.call(new Remind(Duration.ZERO, new Due("broken", Ending.THROWN)));

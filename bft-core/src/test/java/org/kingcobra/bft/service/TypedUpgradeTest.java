@@ -19,6 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -162,5 +163,45 @@ class TypedUpgradeTest {
                 .toString();
         assertTrue(message.contains("adds Erase (declare it after service.since(2))"), message);
         assertTrue(message.contains("has other records in Write, map notes"), message);
+    }
+
+    record Log(String key, @Since(2) String reason) implements Command<String> {}
+
+    record Relay() implements Command<String> {}
+
+    record Ranked(long id, @Since(2) int priority) {
+        Ranked {
+            priority = priority == 0 ? 5 : priority;
+        }
+    }
+
+    @Test
+    void aCallBetweenServicesLeavesOutFieldsThatAreNotInForce() {
+        Mount mount = Services.mount("relay", service -> {
+            service.command(Log.class, (log, call) -> log.key() + log.reason());
+            service.command(Relay.class, (relay, call) -> call.call(new Log("key", " with a reason")));
+            return service;
+        });
+        ServiceHarness harness = inFirstVersion(mount);
+        assertEquals("key", harness.client(ALICE).call(new Relay()));
+        harness.switchTo(mount.tag(), 2);
+        assertEquals("key with a reason", harness.client(ALICE).call(new Relay()));
+    }
+
+    @Test
+    void aConstructorCannotFillANewMap() {
+        assertThrows(
+                IllegalStateException.class,
+                () -> Services.mount("rates", service -> {
+                    service.since(2).map("rates", String.class, Long.class).put("tea", 3L);
+                    return service;
+                }));
+    }
+
+    @Test
+    void aRecordCannotGiveANewFieldADefault() {
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> RecordCodec.of(Ranked.class).copy(new Ranked(1, 7), 1));
     }
 }

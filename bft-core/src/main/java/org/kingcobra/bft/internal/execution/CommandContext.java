@@ -143,7 +143,10 @@ final class CommandContext {
         try {
             return undoneUnlessEffective(() -> {
                 Reply reply = step.apply(new View(position));
-                reply = reply.effective() ? heardAbove(reply) : reply;
+                if (reply.effective()) {
+                    Reply heard = undoneUnlessEffective(() -> heardAbove(Reply.DONE));
+                    checkState(heard.effective(), "a listener has refused what falls due: %s", heard);
+                }
                 checkState(!work.isExhausted(), "expected no more work than one command may cost");
                 return reply;
             });
@@ -251,6 +254,11 @@ final class CommandContext {
             Reply reply = own.attempt(position, description, step);
             publications.addAll(own.publications);
             return reply;
+        }
+
+        @Override
+        public int versionFor(String requestName) {
+            return services.versionFor(requestName);
         }
 
         @Override

@@ -163,6 +163,16 @@ final class MountedServices {
         return description;
     }
 
+    /** The version in force of the service that handles a request's name; the newest possible one if none does. */
+    int versionFor(String requestName) {
+        for (Mounted each : mounted) {
+            if (each.service instanceof Dispatcher dispatcher && dispatcher.handles(requestName)) {
+                return each.space.version();
+            }
+        }
+        return RecordCodec.NEWEST;
+    }
+
     /** The object that a service's author wrote. */
     static Object implementationOf(Service service) {
         return service instanceof Dispatcher dispatcher ? dispatcher.implementation() : service;
