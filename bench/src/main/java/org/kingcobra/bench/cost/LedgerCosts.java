@@ -94,7 +94,7 @@ public final class LedgerCosts {
             })
             .add("redeem", replica -> {
                 million(replica);
-                return requests(EVE, 1_000, i -> new Redeem(slip(spends(i * 1_000, 1_000, EVE.id()))));
+                return requests(EVE, 900, i -> new Redeem(slip(spends(i * 1_000, 1_000, EVE.id()))));
             })
             .add("redeem, coin given away", replica -> {
                 million(replica);
