@@ -15,6 +15,7 @@ public final class PlantedBugs {
             .addAll(RecoveryBugs.memory())
             .addAll(RecoveryBugs.catchingUp())
             .addAll(ServiceBugs.host())
+            .addAll(ServiceBugs.instancesAndTime())
             .addAll(ServiceBugs.services())
             .addAll(ServiceBugs.deadlines())
             .build();

@@ -46,7 +46,11 @@ final class ServiceBugs {
                 bug(
                         "forgotten-client-acts-again",
                         "what a client did that lost its place to others can be done once more",
-                        in("ClientWindows", "anybody.raiseFloor(drop(silent));", "drop(silent);")),
+                        in("ClientWindows", "anybody.raiseFloor(drop(silent));", "drop(silent);")));
+    }
+
+    static List<PlantedBug> instancesAndTime() {
+        return List.of(
                 bug(
                         "forgotten-instance-acts-again",
                         "an instance that lost its place to another of its key can execute its operations again",
