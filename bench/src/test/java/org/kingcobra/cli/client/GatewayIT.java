@@ -159,8 +159,8 @@ class GatewayIT {
     private static End endOf(Way way) throws Exception {
         try (TextGroup group = new TextGroup()) {
             // Hops hold their batch's number, and a start takes a varying number of batches for its clock readings.
-            while (group.status().sequence() < 16) {
-                group.run("gateway", "balance");
+            for (int i = 0; i < 16 && group.status().sequence() < 16; i++) {
+                group.run("gateway", "mint 1 bob"); // It is ordered and refused.
             }
             group.run("bob", "define 1 translation");
             group.run("bob", "offer 1 french 5 60");
