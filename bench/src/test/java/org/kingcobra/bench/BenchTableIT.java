@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.KingCobra;
@@ -37,6 +38,7 @@ class BenchTableIT {
             "floor");
 
     @Test
+    @Tag("nightly") // It measures the whole table, which takes 40 s.
     void everyPeerHasItsLineAndNothingIsLeftBehind() {
         Set<String> before = threads();
         StringWriter out = new StringWriter();

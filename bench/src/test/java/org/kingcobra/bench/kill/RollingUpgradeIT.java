@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -109,6 +110,7 @@ public class RollingUpgradeIT {
     }
 
     @Test
+    @Tag("nightly") // It takes over a minute. InventoryUpgradeIT upgrades an embedded group in the second tier.
     void aClientSendsTheNewCommandThroughoutAndEveryAnswerIsTrue() {
         group.startAll();
         Client client = client();

@@ -11,6 +11,7 @@ import java.time.LocalDateTime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
@@ -27,6 +28,7 @@ class LargeFileIT {
     private Path folder;
 
     @Test
+    @Tag("nightly") // It takes half a minute.
     void aFileWhoseRoundsAreInOrderTakesNoMoreMemoryThanASmallOne() throws Exception {
         Path file = folder.resolve("sorted.csv");
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
