@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.arbiter.EvidenceVerifier.Conclusion;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
@@ -170,22 +170,13 @@ class ReplicaFaultVerifierTest {
     }
 
     private static SignedReply answer(Genesis genesis, int replica, long sequence, List<ByteString> batch, int leaf) {
-        MerkleTree tree = new MerkleTree(batch);
-        ByteString attestation = Attestation.newBuilder()
-                .setGroup(genesis.groupId().bytes())
-                .setReplica(replica)
-                .setSequence(sequence)
-                .setChainHead(Digest.ZERO.bytes())
-                .setRoot(tree.root().bytes())
-                .build()
-                .toByteString();
-        return SignedReply.newBuilder()
-                .setAttestation(attestation)
-                .setSignature(SignedReplies.sign(REPLICAS.get(replica), attestation))
-                .setLeaf(batch.get(leaf))
-                .setLeafIndex(leaf)
-                .setLeafCount(batch.size())
-                .addAllPath(tree.path(leaf).stream().map(Digest::bytes).toList())
-                .build();
+        List<Execution.Answer> answers = batch.stream()
+                .map(each -> new Execution.Answer(Optional.empty(), Optional.empty(), each))
+                .toList();
+        Execution execution =
+                new Execution(sequence, Digest.ZERO, answers, Execution.tree(genesis.groupId(), sequence, answers));
+        ByteString attestation = SignedReplies.attestation(genesis, replica, execution);
+        return SignedReplies.reply(
+                execution, leaf, attestation, SignedReplies.sign(REPLICAS.get(replica), attestation));
     }
 }

@@ -115,7 +115,7 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
 
     private void mix(SignedReply reply) {
         mix(reply.getAttestation()).mix(reply.getSignature()).mix(reply.getLeaf());
-        mix(reply.getLeafIndex()).mix(reply.getLeafCount());
+        mix(reply.getLeafIndex()).mix(reply.getRequest());
         reply.getPathList().forEach(this::mix);
     }
 

@@ -121,8 +121,8 @@ final class SimMischief {
             }
 
             @Override
-            public ByteString sign(Digest digest) {
-                return role.identity().sign(digest);
+            public ByteString sign(ByteString message) {
+                return role.identity().sign(message);
             }
         };
         return new EnvelopeSigner(world.genesis().groupId(), posing).sign(number, number, operations);

@@ -24,7 +24,6 @@ import org.kingcobra.arbiter.tally.ArbiterVote;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -229,19 +228,11 @@ public final class ArbiterCosts {
     /** Two answers of a replica, whose signatures verify, and which contradict nothing. */
     private static ByteString evidence() {
         ByteString leaf = Leaf.getDefaultInstance().toByteString();
-        ByteString attestation = Attestation.newBuilder()
+        Attestation.Builder batch = Attestation.newBuilder()
                 .setGroup(ServiceHarness.groupId().bytes())
                 .setSequence(1)
-                .setChainHead(SECRET)
-                .setRoot(new MerkleTree(List.of(leaf)).root().bytes())
-                .build()
-                .toByteString();
-        SignedReply answer = SignedReply.newBuilder()
-                .setAttestation(attestation)
-                .setSignature(SignedReplies.sign(REPLICA, attestation))
-                .setLeaf(leaf)
-                .setLeafCount(1)
-                .build();
+                .setChainHead(SECRET);
+        SignedReply answer = SignedReplies.alone(REPLICA, batch, leaf);
         return ReplicaFaultVerifier.content(answer.toByteString(), List.of(answer.toByteString()));
     }
 

@@ -8,12 +8,11 @@ import java.security.Provider;
 import java.util.Optional;
 import org.kingcobra.bft.crypto.SignatureProvider.BouncyCastleProvider;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The signature scheme of every client and replica: Ed25519 over a SHA-256, valid by one rule whatever the provider. Amazon
+ * The signature scheme of every client and replica: Ed25519, valid by one rule whatever the provider. Amazon
  * Corretto's provider does it where its native library loads (it verifies about twice as fast), BouncyCastle otherwise.
  */
 public final class Ed25519 implements SignatureCheck {
@@ -57,11 +56,11 @@ public final class Ed25519 implements SignatureCheck {
     }
 
     @Override
-    public boolean verify(ClientId signer, Digest digest, ByteString signature) {
+    public boolean verify(ClientId signer, ByteString message, ByteString signature) {
         byte[] signed = signature.toByteArray();
         return SignatureRule.hasCanonicalForm(signed)
                 && admits(signer)
-                && provider.verify(signer.key().toByteArray(), digest.bytes().toByteArray(), signed);
+                && provider.verify(signer.key().toByteArray(), message.toByteArray(), signed);
     }
 
     /** Whether the key is canonical and of prime order, so that it may be anybody's. */
@@ -74,8 +73,8 @@ public final class Ed25519 implements SignatureCheck {
         return known;
     }
 
-    ByteString sign(byte[] seed, Digest digest) {
-        return ByteString.copyFrom(provider.sign(seed, digest.bytes().toByteArray()));
+    ByteString sign(byte[] seed, ByteString message) {
+        return ByteString.copyFrom(provider.sign(seed, message.toByteArray()));
     }
 
     static byte[] publicKeyOf(byte[] seed) {

@@ -10,6 +10,11 @@ import org.kingcobra.bft.model.Digest;
  */
 @FunctionalInterface
 public interface SignatureCheck {
-    /** Whether the signature over the digest is by the key. Total: any bytes get an answer. */
-    boolean verify(ClientId signer, Digest digest, ByteString signature);
+    /** Whether the signature over the message is by the key. Total: any bytes get an answer. */
+    boolean verify(ClientId signer, ByteString message, ByteString signature);
+
+    /** As the other, for a signature over the digest's 32 bytes. */
+    default boolean verify(ClientId signer, Digest digest, ByteString signature) {
+        return verify(signer, digest.bytes(), signature);
+    }
 }

@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /** An identity whose private Ed25519 seed is in this process. */
@@ -24,8 +23,8 @@ public final class SigningKey implements Identity {
     }
 
     @Override
-    public ByteString sign(Digest digest) {
-        return Ed25519.fastest().sign(seed, digest);
+    public ByteString sign(ByteString message) {
+        return Ed25519.fastest().sign(seed, message);
     }
 
     byte[] seed() {

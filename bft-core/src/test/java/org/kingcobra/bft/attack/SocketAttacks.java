@@ -22,7 +22,6 @@ import org.kingcobra.bft.internal.runtime.Chronicle;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
@@ -59,8 +58,8 @@ record SocketAttacks(AttackedGroup group, int target, Random random) {
             }
 
             @Override
-            public ByteString sign(Digest digest) {
-                return forger.sign(digest);
+            public ByteString sign(ByteString message) {
+                return forger.sign(message);
             }
         };
     }

@@ -180,8 +180,8 @@ class KeyFilesTest {
             }
 
             @Override
-            public ByteString sign(Digest digest) {
-                return ALICE.sign(digest);
+            public ByteString sign(ByteString message) {
+                return ALICE.sign(message);
             }
         };
         Path file = directory.resolve("elsewhere.p12");

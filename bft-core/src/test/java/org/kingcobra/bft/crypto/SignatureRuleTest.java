@@ -186,7 +186,7 @@ class SignatureRuleTest {
         byte[] thirtyTwo = java.util.Arrays.copyOf(seed, 32);
         ClientId signer = new ClientId(ByteString.copyFrom(Ed25519.publicKeyOf(thirtyTwo)));
         for (SignatureProvider one : providers()) {
-            ByteString signature = new Ed25519(one).sign(thirtyTwo, MESSAGE);
+            ByteString signature = new Ed25519(one).sign(thirtyTwo, MESSAGE.bytes());
             for (SignatureProvider other : providers()) {
                 assertTrue(new Ed25519(other).verify(signer, MESSAGE, signature), one.name() + ", " + other.name());
                 assertFalse(new Ed25519(other).verify(signer, Digest.ZERO, signature));
@@ -203,7 +203,7 @@ class SignatureRuleTest {
             assertTrue(
                     IntStream.range(0, 200).parallel().allMatch(number -> {
                         Digest message = Digest.of(ByteString.copyFromUtf8("message " + number));
-                        ByteString signature = scheme.sign(seed, message);
+                        ByteString signature = scheme.sign(seed, message.bytes());
                         return scheme.verify(signer, message, signature) && !scheme.verify(signer, MESSAGE, signature);
                     }),
                     provider.name());

@@ -2,9 +2,7 @@ package org.kingcobra.sim.byzantine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -28,16 +26,7 @@ public final class FalseAnswer {
                         .setGroup(genesis.groupId().bytes())
                         .setReplica(replica)
                         .setChainHead(Digest.ZERO.bytes()));
-        ByteString signed = attestation
-                .setRoot(new MerkleTree(List.of(leaf)).root().bytes())
-                .build()
-                .toByteString();
-        return SignedReply.newBuilder()
-                .setAttestation(signed)
-                .setSignature(SignedReplies.sign(identity, signed))
-                .setLeaf(leaf)
-                .setLeafCount(1)
-                .build();
+        return SignedReplies.alone(identity, attestation, leaf);
     }
 
     private static Optional<Attestation.Builder> attestation(SignedReply honest) {

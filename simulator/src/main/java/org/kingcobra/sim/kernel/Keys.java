@@ -22,7 +22,7 @@ public interface Keys extends SignatureCheck {
 
     /** Those of production, from a seed: what is signed is the same in every run, and takes its time. */
     final class RealKeys implements Keys {
-        private record Claim(ClientId signer, Digest digest, ByteString signature) {}
+        private record Claim(ClientId signer, ByteString message, ByteString signature) {}
 
         /** Verification is a pure function, so one result serves all simulated nodes. Never iterated. */
         private final Map<Claim, Boolean> verified = new HashMap<>();
@@ -49,9 +49,9 @@ public interface Keys extends SignatureCheck {
         }
 
         @Override
-        public boolean verify(ClientId signer, Digest digest, ByteString signature) {
+        public boolean verify(ClientId signer, ByteString message, ByteString signature) {
             return verified.computeIfAbsent(
-                    new Claim(signer, digest, signature), unused -> signatures.verify(signer, digest, signature));
+                    new Claim(signer, message, signature), unused -> signatures.verify(signer, message, signature));
         }
     }
 
@@ -92,9 +92,18 @@ public interface Keys extends SignatureCheck {
         }
 
         @Override
-        public boolean verify(ClientId signer, Digest digest, ByteString signature) {
+        public boolean verify(ClientId signer, ByteString message, ByteString signature) {
             Long secret = secrets.get(signer);
-            return secret != null && signature.size() == SIGNATURE_BYTES && isSignature(signature, secret, digest);
+            return secret != null
+                    && signature.size() == SIGNATURE_BYTES
+                    && isSignature(signature, secret, condensed(message));
+        }
+
+        /** Most messages are digests already. The length keeps any other message apart from its own digest. */
+        private static Digest condensed(ByteString message) {
+            return message.size() == Digest.BYTES
+                    ? new Digest(message)
+                    : Digest.hasher().addSized(message).digest();
         }
 
         private static boolean isSignature(ByteString signature, long secret, Digest digest) {
@@ -134,8 +143,8 @@ public interface Keys extends SignatureCheck {
 
         private record SimIdentity(ClientId id, long secret) implements Identity {
             @Override
-            public ByteString sign(Digest digest) {
-                return signature(secret, digest);
+            public ByteString sign(ByteString message) {
+                return signature(secret, condensed(message));
             }
 
             @Override

@@ -8,7 +8,6 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
@@ -23,8 +22,11 @@ class BlameTest {
     private SignedReply reply(int replica, long sequence, String leaf) {
         ByteString bytes = ByteString.copyFromUtf8(leaf);
         Execution.Answer answer = new Execution.Answer(Optional.empty(), Optional.empty(), bytes);
-        Execution execution =
-                new Execution(sequence, Digest.of(bytes), List.of(answer), new MerkleTree(List.of(bytes)));
+        Execution execution = new Execution(
+                sequence,
+                Digest.of(bytes),
+                List.of(answer),
+                Execution.tree(told.genesis.groupId(), sequence, List.of(answer)));
         ByteString attestation = SignedReplies.attestation(told.genesis, replica, execution);
         return SignedReplies.reply(
                 execution, 0, attestation, SignedReplies.sign(told.replicas.get(replica), attestation));

@@ -47,7 +47,9 @@ import org.kingcobra.bft.state.StateImage;
  * bytes, big-endian) and its payload. The hash finds damage. Certificates, which the reader's caller verifies, find forgery.
  */
 public final class BackupFile {
-    private static final byte[] MAGIC = "KingCobra backup 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAGIC = "KingCobra backup 2\n".getBytes(StandardCharsets.US_ASCII);
+    /** The same layout. Its chain heads rest on an earlier Merkle tree, so a replay cannot be compared with them. */
+    private static final byte[] MAGIC_1 = "KingCobra backup 1\n".getBytes(StandardCharsets.US_ASCII);
 
     /** The name without the version. */
     private static final int NAME_BYTES = MAGIC.length - 2;
@@ -152,7 +154,7 @@ public final class BackupFile {
 
     /** Reads a backup. Its pages take memory, and its archive files stay in the file. */
     static StoredHistory read(Path file) throws IOException {
-        verify(file);
+        boolean hasComparableHeads = Arrays.equals(verify(file), MAGIC);
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             Reader reader = new Reader(file);
             long end = in.length() - Digest.BYTES;
@@ -163,13 +165,14 @@ public final class BackupFile {
                 checkArgument(length >= 0 && length <= end - in.getFilePointer(), "an entry reaches beyond its end");
                 reader.entry(kind, length, in);
             }
-            return reader.result();
+            return reader.result(hasComparableHeads);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IOException(file + " is malformed (" + e.getMessage() + "): use another backup", e);
         }
     }
 
-    private static void verify(Path file) throws IOException {
+    /** Returns the first line. */
+    private static byte[] verify(Path file) throws IOException {
         MessageDigest sha256 = Digest.newSha256();
         long left = Files.size(file) - Digest.BYTES - MAGIC.length;
         try (InputStream in = Files.newInputStream(file)) {
@@ -183,9 +186,10 @@ public final class BackupFile {
             if (!Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES))) {
                 throw new IOException(
                         file + " is damaged, cut short or no backup: its checksum does not match. Use another copy");
-            } else if (!Arrays.equals(magic, MAGIC)) {
+            } else if (!Arrays.equals(magic, MAGIC) && !Arrays.equals(magic, MAGIC_1)) {
                 throw new IOException(file + " is a backup of another format: read it with the release that wrote it");
             }
+            return magic;
         }
     }
 
@@ -222,10 +226,12 @@ public final class BackupFile {
             in.seek(end);
         }
 
-        StoredHistory result() {
+        StoredHistory result(boolean hasComparableHeads) {
             SetMultimap<Long, Digest> heads =
                     MultimapBuilder.treeKeys().treeSetValues().build();
-            header.getHeadsList().forEach(head -> heads.put(head.getSequence(), new Digest(head.getChainHead())));
+            if (hasComparableHeads) {
+                header.getHeadsList().forEach(head -> heads.put(head.getSequence(), new Digest(head.getChainHead())));
+            }
             StoredHistory.Contents contents = new StoredHistory.Contents(
                     checkpoint.map(certificate -> new Recovered.Snapshot(certificate, new StateImage(summary, pages))),
                     decisions,

@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.execution;
 import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,20 +54,23 @@ final class BatchExecution {
 
     private void execute(Envelope envelope) {
         ClientWindows windows = parts.state().clients;
-        ByteString leaf;
         if (windows.hasExpiredWithoutWindow(envelope)) {
-            leaf = windows.answerToSpent(envelope); // A replayed envelope takes no place from a running instance.
+            // A replayed envelope takes no place from a running instance.
+            answer(envelope, windows.answerToSpent(envelope), ByteString.EMPTY);
         } else {
             ClientWindow window = windows.open(envelope.sender());
             window.raiseFloor(envelope.floor());
-            leaf = WindowCodec.answer(envelope, execute(envelope, window));
+            execute(envelope, window);
             windows.close(window);
         }
-        answerBytes += leaf.size();
-        answers.add(new Execution.Answer(Optional.of(envelope.sender()), Optional.empty(), leaf));
     }
 
-    private List<Reply> execute(Envelope envelope, ClientWindow window) {
+    private void answer(Envelope envelope, ByteString leaf, ByteString request) {
+        answerBytes += leaf.size();
+        answers.add(new Execution.Answer(Optional.of(envelope.sender()), Optional.empty(), leaf, request));
+    }
+
+    private void execute(Envelope envelope, ClientWindow window) {
         WorkShares.Share share = shares.of(envelope.client());
         boolean isReplica = parts.state().configurations.at(sequence).seatOf(envelope.client()) >= 0;
         IntFunction<Reply> ofClient = parts.permits(envelope.client())
@@ -88,7 +90,10 @@ final class BatchExecution {
         if (isCutShort || execution.isPutOff()) {
             waitingOn.add(envelope.digest());
         }
-        return replies;
+        answer(
+                envelope,
+                WindowCodec.answer(envelope, replies),
+                execution.hasUsedNumber() ? ByteString.EMPTY : envelope.digest().bytes());
     }
 
     /** Whether more can be answered to an envelope, and published: what finds no room is not executed. */
@@ -264,7 +269,7 @@ final class BatchExecution {
         parts.state().events.forgetIfTooMany();
         parts.journal().commit();
         answers.addAll(events);
-        MerkleTree tree = new MerkleTree(Lists.transform(answers, Execution.Answer::leaf));
+        MerkleTree tree = Execution.tree(parts.state().configurations.chain().groupId(), sequence, answers);
         Digest chainHead = executed.add(tree.root()).digest();
         return new Execution(
                 sequence,

@@ -23,6 +23,7 @@ final class EnvelopeExecution {
     private final List<Reply> replies;
     private Optional<ExecutedRun> run = Optional.empty();
     private boolean putOff;
+    private boolean hasUsedNumber;
     private final long firstFree;
     private long resultBytes;
 
@@ -56,11 +57,13 @@ final class EnvelopeExecution {
     private Reply reply(int index) {
         long number = envelope.firstOperation() + index;
         if (number < window.floor()) {
+            hasUsedNumber = true;
             return Reply.refused(HostStatus.EXPIRED);
         }
         long fingerprint = envelope.fingerprint(index);
         Optional<ExecutedRun> earlier = number < firstFree ? window.find(number) : Optional.empty();
         if (earlier.isPresent()) {
+            hasUsedNumber = true;
             endRun();
             return earlier.get().fingerprint(number) == fingerprint
                     ? earlier.get().reply(number)
@@ -89,6 +92,11 @@ final class EnvelopeExecution {
     /** Whether one of them was not executed and is not remembered: it will be, once the change has taken effect. */
     boolean isPutOff() {
         return putOff;
+    }
+
+    /** Whether an operation's number had expired or was used before, so that the operation was not executed now. */
+    boolean hasUsedNumber() {
+        return hasUsedNumber;
     }
 
     long resultBytes() {

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +28,23 @@ public record Execution(
         this(sequence, chainHead, leaves, tree, List.of(), List.of());
     }
 
+    /** The tree over the {@link BatchEntry entries} of a batch's answers. */
+    public static MerkleTree tree(Digest group, long sequence, List<Answer> answers) {
+        return new MerkleTree(Lists.transform(
+                answers, answer -> new BatchEntry(group.bytes(), sequence, answer.request(), answer.leaf()).encode()));
+    }
+
     /**
      * One leaf and whom it is for.
      *
      * @param client the instance that asked, or empty for an event
      * @param topic the event's topic, or empty for a reply
+     * @param request as {@link BatchEntry#request()}
      */
-    public record Answer(Optional<ClientInstance> client, Optional<String> topic, ByteString leaf) {}
+    public record Answer(Optional<ClientInstance> client, Optional<String> topic, ByteString leaf, ByteString request) {
+        /** An event, or an answer with remembered results. */
+        public Answer(Optional<ClientInstance> client, Optional<String> topic, ByteString leaf) {
+            this(client, topic, leaf, ByteString.EMPTY);
+        }
+    }
 }

@@ -9,10 +9,13 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A hash tree over a batch's leaves. Leaves and inner nodes are hashed under different tags and the root covers the number of
- * leaves, so that no node passes for another. A last node without a sibling moves up as it is.
+ * The Merkle tree of RFC 9162, section 2.1, over a batch's entries. A last node without a sibling moves up as it is, which
+ * gives the RFC's shape. The root does not fix the number of leaves, so a signature must cover that number too.
  */
 public final class MerkleTree {
+    private static final ByteString LEAF = ByteString.copyFrom(new byte[] {0});
+    private static final ByteString INNER = ByteString.copyFrom(new byte[] {1});
+
     private final List<List<Digest>> levels = new ArrayList<>();
     private final Digest root;
 
@@ -33,7 +36,7 @@ public final class MerkleTree {
             levels.add(above);
             level = above;
         }
-        root = root(leaves.size(), level.isEmpty() ? Digest.ZERO : level.get(0));
+        root = level.isEmpty() ? Digest.of(ByteString.EMPTY) : level.get(0);
     }
 
     public int leafCount() {
@@ -78,18 +81,26 @@ public final class MerkleTree {
             }
             index >>= 1;
         }
-        return used == path.size() ? Optional.of(root(leafCount, node)) : Optional.empty();
+        return used == path.size() ? Optional.of(node) : Optional.empty();
+    }
+
+    /** As {@link #rootOf}, for a path as it was received. */
+    public static Optional<Digest> rootOfEncoded(ByteString leaf, int leafIndex, int leafCount, List<ByteString> path) {
+        List<Digest> siblings = new ArrayList<>();
+        for (ByteString sibling : path) {
+            if (sibling.size() != Digest.BYTES) {
+                return Optional.empty();
+            }
+            siblings.add(new Digest(sibling));
+        }
+        return rootOf(leaf, leafIndex, leafCount, siblings);
     }
 
     private static Digest leaf(ByteString bytes) {
-        return Digest.hasher().add(0).add(bytes).digest();
+        return Digest.hasher().add(LEAF).add(bytes).digest();
     }
 
     private static Digest inner(Digest left, Digest right) {
-        return Digest.hasher().add(1).add(left).add(right).digest();
-    }
-
-    private static Digest root(int leafCount, Digest top) {
-        return Digest.hasher().add(2).add(leafCount).add(top).digest();
+        return Digest.hasher().add(INNER).add(left).add(right).digest();
     }
 }

@@ -2,11 +2,9 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.crypto.SignatureCheck;
-import org.kingcobra.bft.internal.execution.Execution.Answer;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -20,11 +18,9 @@ import org.kingcobra.bft.model.Wire;
 
 /**
  * How a replica signs all answers of a batch at once, and how anybody checks one of them offline, for ever: that makes every
- * reply evidence.
+ * reply evidence. The signature is that of a {@link CoseReceipt}, so any reply converts to one without its signer's help.
  */
 public final class SignedReplies {
-    private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra attestation 1");
-
     /** The sequence of what a replica recalls. */
     public static final long NO_BATCH = 0;
 
@@ -52,12 +48,18 @@ public final class SignedReplies {
                 .setSequence(execution.sequence())
                 .setChainHead(execution.chainHead().bytes())
                 .setRoot(execution.tree().root().bytes())
+                .setLeafCount(execution.tree().leafCount())
                 .build()
                 .toByteString();
     }
 
+    /** The COSE signature of an encoded {@code Attestation}. */
     public static ByteString sign(Identity replica, ByteString attestation) {
-        return replica.sign(signedDigest(attestation));
+        try {
+            return replica.sign(CoseReceipt.signedBytes(replica.id(), Attestation.parseFrom(attestation)));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("expected an attestation", e);
+        }
     }
 
     /** One answer of a batch with its path to the signed root. */
@@ -67,7 +69,7 @@ public final class SignedReplies {
                 .setSignature(signature)
                 .setLeaf(execution.leaves().get(leaf).leaf())
                 .setLeafIndex(leaf)
-                .setLeafCount(execution.tree().leafCount());
+                .setRequest(execution.leaves().get(leaf).request());
         execution.tree().path(leaf).forEach(sibling -> reply.addPath(sibling.bytes()));
         return reply.build();
     }
@@ -77,10 +79,26 @@ public final class SignedReplies {
      * client that has missed the first answers; it is evidence of nothing, since a memory depends on when it is asked.
      */
     public static SignedReply recalled(Genesis genesis, int replica, Identity identity, ByteString leaf) {
-        Answer answer = new Answer(Optional.empty(), Optional.empty(), leaf);
-        Execution memory = new Execution(NO_BATCH, Digest.ZERO, List.of(answer), new MerkleTree(List.of(leaf)));
-        ByteString attestation = attestation(genesis, replica, memory);
-        return reply(memory, 0, attestation, sign(identity, attestation));
+        Attestation.Builder memory = Attestation.newBuilder()
+                .setGroup(genesis.groupId().bytes())
+                .setReplica(replica)
+                .setSequence(NO_BATCH)
+                .setChainHead(Digest.ZERO.bytes());
+        return alone(identity, memory, leaf);
+    }
+
+    /** Signs a leaf as the only one of a batch. This sets the root and the number of leaves in {@code batch}. */
+    public static SignedReply alone(Identity identity, Attestation.Builder batch, ByteString leaf) {
+        ByteString entry = new BatchEntry(batch.getGroup(), batch.getSequence(), ByteString.EMPTY, leaf).encode();
+        Attestation attestation = batch.setRoot(
+                        new MerkleTree(List.of(entry)).root().bytes())
+                .setLeafCount(1)
+                .build();
+        return SignedReply.newBuilder()
+                .setAttestation(attestation.toByteString())
+                .setSignature(identity.sign(CoseReceipt.signedBytes(identity.id(), attestation)))
+                .setLeaf(leaf)
+                .build();
     }
 
     /** Checks an answer of a batch against the group's keys: evidence. Total: a verified reply, or why it is none. */
@@ -111,10 +129,10 @@ public final class SignedReplies {
         if (!attestation.getGroup().equals(group.bytes()) || keys.key(replica).isEmpty() || !isPossible(attestation)) {
             return Decoded.invalid("expected an attestation of a replica of this group");
         }
-        if (!leadsTo(attestation.getRoot(), reply)) {
+        if (!leadsTo(attestation, reply)) {
             return Decoded.invalid("expected a path from the leaf to the attested root");
         }
-        if (!isSigned(reply, keys.key(replica).orElseThrow(), scheme)) {
+        if (!isSigned(attestation, reply, keys.key(replica).orElseThrow(), scheme)) {
             return Decoded.invalid("expected a signature of replica " + replica);
         }
         return Decoded.valid(new Verified(
@@ -132,11 +150,11 @@ public final class SignedReplies {
             int replica = attestation.getReplica();
             boolean isOfTheGroup = attestation.getGroup().equals(group.bytes())
                     && keys.key(replica).isPresent();
-            boolean isNonsense = !isPossible(attestation)
-                    || (leadsTo(attestation.getRoot(), reply) && !isReplyOrEvent(reply.getLeaf()));
+            boolean isNonsense =
+                    !isPossible(attestation) || (leadsTo(attestation, reply) && !isReplyOrEvent(reply.getLeaf()));
             return isOfTheGroup
                             && isNonsense
-                            && isSigned(reply, keys.key(replica).orElseThrow(), scheme)
+                            && isSigned(attestation, reply, keys.key(replica).orElseThrow(), scheme)
                     ? Optional.of(replica)
                     : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
@@ -170,28 +188,24 @@ public final class SignedReplies {
         }
     }
 
-    private static boolean isSigned(SignedReply reply, ClientId replica, SignatureCheck scheme) {
-        return scheme.verify(replica, signedDigest(reply.getAttestation()), reply.getSignature());
+    private static boolean isSigned(Attestation batch, SignedReply reply, ClientId replica, SignatureCheck scheme) {
+        return scheme.verify(replica, CoseReceipt.signedBytes(replica, batch), reply.getSignature());
     }
 
-    private static boolean leadsTo(ByteString root, SignedReply reply) {
-        List<Digest> path = new ArrayList<>(reply.getPathCount());
-        for (ByteString sibling : reply.getPathList()) {
-            if (sibling.size() != Digest.BYTES) {
-                return false;
-            }
-            path.add(new Digest(sibling));
-        }
-        return MerkleTree.rootOf(reply.getLeaf(), reply.getLeafIndex(), reply.getLeafCount(), path)
-                .filter(reached -> reached.bytes().equals(root))
+    private static boolean leadsTo(Attestation batch, SignedReply reply) {
+        return MerkleTree.rootOfEncoded(
+                        entry(batch, reply).encode(), reply.getLeafIndex(), batch.getLeafCount(), reply.getPathList())
+                .filter(reached -> reached.bytes().equals(batch.getRoot()))
                 .isPresent();
     }
 
-    private static Digest signedDigest(ByteString attestation) {
-        return Digest.hasher().addSized(DOMAIN).add(attestation).digest();
+    /** The entry of the batch's tree that a reply claims to be. */
+    public static BatchEntry entry(Attestation batch, SignedReply reply) {
+        return new BatchEntry(batch.getGroup(), batch.getSequence(), reply.getRequest(), reply.getLeaf());
     }
 
-    private static Attestation attestationOf(SignedReply reply) throws InvalidProtocolBufferException {
-        return Attestation.parseFrom(Wire.bounded(Attestation.getDefaultInstance(), reply.getAttestation()));
+    /** The signature covers the fields and not their encoding, so this refuses unknown and repeated fields. */
+    public static Attestation attestationOf(SignedReply reply) throws InvalidProtocolBufferException {
+        return Wire.parse(Attestation.getDefaultInstance(), reply.getAttestation());
     }
 }

@@ -16,7 +16,6 @@ import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +38,7 @@ final class FaultLog {
     /** Each replica's last valid signature. All replies of a batch carry the same one, so it is checked once. */
     private final Map<ClientId, ValidSignature> lastValid = new ConcurrentHashMap<>();
 
-    private record ValidSignature(Digest digest, ByteString signature) {}
+    private record ValidSignature(ByteString message, ByteString signature) {}
 
     private long overloadLoggedNanos = System.nanoTime() - OVERLOAD_LOG_NANOS;
 
@@ -101,12 +100,12 @@ final class FaultLog {
         return checked;
     }
 
-    private boolean isSigned(ClientId replica, Digest digest, ByteString signature) {
-        ValidSignature claimed = new ValidSignature(digest, signature);
+    private boolean isSigned(ClientId replica, ByteString message, ByteString signature) {
+        ValidSignature claimed = new ValidSignature(message, signature);
         if (claimed.equals(lastValid.get(replica))) {
             return true;
         }
-        boolean isValid = group.signatures().verify(replica, digest, signature);
+        boolean isValid = group.signatures().verify(replica, message, signature);
         if (isValid) {
             lastValid.put(replica, claimed);
         }

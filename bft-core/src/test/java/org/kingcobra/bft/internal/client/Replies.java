@@ -10,7 +10,6 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.Attestation;
@@ -47,7 +46,8 @@ public final class Replies {
                 .map(each -> new Execution.Answer(Optional.empty(), Optional.empty(), each))
                 .toList();
         Digest head = Digest.hasher().add(sequence).digest();
-        Execution execution = new Execution(sequence, head, answers, new MerkleTree(List.of(leaves)));
+        Execution execution =
+                new Execution(sequence, head, answers, Execution.tree(GENESIS.groupId(), sequence, answers));
         ByteString attestation = SignedReplies.attestation(GENESIS, replica, execution);
         return SignedReplies.reply(
                 execution, leaf, attestation, SignedReplies.sign(REPLICAS.get(replica), attestation));

@@ -30,7 +30,6 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -79,7 +78,7 @@ class ForgottenClientsProperties {
             }
 
             @Override
-            public ByteString sign(Digest digest) {
+            public ByteString sign(ByteString message) {
                 return ByteString.EMPTY;
             }
         };

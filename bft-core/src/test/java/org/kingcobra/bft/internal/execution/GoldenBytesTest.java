@@ -62,7 +62,8 @@ class GoldenBytesTest {
         List<Execution.Answer> answers = List.of(
                 new Execution.Answer(Optional.empty(), Optional.empty(), leaf),
                 new Execution.Answer(Optional.empty(), Optional.empty(), ByteString.EMPTY));
-        Execution execution = new Execution(3, Digest.ZERO, answers, new MerkleTree(List.of(leaf, ByteString.EMPTY)));
+        Execution execution =
+                new Execution(3, Digest.ZERO, answers, Execution.tree(ServiceHarness.groupId(), 3, answers));
         ByteString attestation = SignedReplies.attestation(ServiceHarness.genesis(), 0, execution);
         ByteString signature = SignedReplies.sign(ServiceHarness.identity("replica 0"), attestation);
         assertEquals(

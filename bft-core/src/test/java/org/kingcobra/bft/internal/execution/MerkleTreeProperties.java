@@ -15,6 +15,27 @@ import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.model.Digest;
 
 class MerkleTreeProperties {
+    @Example
+    void rootsAreThoseOfRfc9162() {
+        for (int count = 1; count <= 70; count++) {
+            assertEquals(rfcRoot(0, count), tree(count).root(), count + " leaves");
+        }
+        assertEquals(Digest.of(ByteString.EMPTY), tree(0).root());
+    }
+
+    /** The recursive definition of section 2.1.1: split at the largest power of two below the count. */
+    private static Digest rfcRoot(int from, int count) {
+        if (count == 1) {
+            return Digest.hasher().add(new byte[] {0}).add(leaf(from)).digest();
+        }
+        int left = Integer.highestOneBit(count - 1);
+        return Digest.hasher()
+                .add(new byte[] {1})
+                .add(rfcRoot(from, left))
+                .add(rfcRoot(from + left, count - left))
+                .digest();
+    }
+
     @Property(tries = 200)
     void everyPathLeadsToTheRoot(@ForAll @IntRange(min = 1, max = 70) int count) {
         MerkleTree tree = tree(count);
@@ -27,16 +48,15 @@ class MerkleTreeProperties {
     }
 
     @Property(tries = 200)
-    void noPathVouchesForAnotherLeafPlaceOrCount(
+    void noPathVouchesForAnotherLeafOrPlace(
             @ForAll @IntRange(min = 1, max = 40) int count,
             @ForAll @IntRange(max = 39) int place,
-            @ForAll @IntRange(min = -2, max = 90) int otherPlace,
-            @ForAll @IntRange(min = -2, max = 90) int otherCount) {
+            @ForAll @IntRange(min = -2, max = 90) int otherPlace) {
         MerkleTree tree = tree(count);
         int leaf = place % count;
         List<Digest> path = tree.path(leaf);
-        if (otherPlace != leaf || otherCount != count) {
-            assertNotEquals(Optional.of(tree.root()), MerkleTree.rootOf(leaf(leaf), otherPlace, otherCount, path));
+        if (otherPlace != leaf) {
+            assertNotEquals(Optional.of(tree.root()), MerkleTree.rootOf(leaf(leaf), otherPlace, count, path));
         }
         assertNotEquals(Optional.of(tree.root()), MerkleTree.rootOf(leaf(count + 1), leaf, count, path));
     }

@@ -20,6 +20,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Genesis;
@@ -114,19 +115,22 @@ class TotalDecodingProperties {
             @ForAll @Size(max = 70) byte[] signature,
             @ForAll int index,
             @ForAll int count,
-            @ForAll @Size(max = 5) List<@Size(max = 33) byte[]> path) {
+            @ForAll @Size(max = 5) List<@Size(max = 33) byte[]> path)
+            throws InvalidProtocolBufferException {
         SignedReply.Builder reply = SignedReply.newBuilder()
                 .setAttestation(ByteString.copyFrom(attestation))
                 .setSignature(ByteString.copyFrom(signature))
-                .setLeafIndex(index)
-                .setLeafCount(count);
+                .setLeafIndex(index);
         path.forEach(sibling -> reply.addPath(ByteString.copyFrom(sibling)));
         assertTrue(SignedReplies.verify(reply.build(), GENESIS, Ed25519.fastest())
                 .toOptional()
                 .isEmpty());
         SignedReply signed = REPLY.toBuilder()
                 .setLeafIndex(index)
-                .setLeafCount(count)
+                .setAttestation(Attestation.parseFrom(REPLY.getAttestation()).toBuilder()
+                        .setLeafCount(count)
+                        .build()
+                        .toByteString())
                 .clearPath()
                 .addAllPath(reply.getPathList())
                 .build();

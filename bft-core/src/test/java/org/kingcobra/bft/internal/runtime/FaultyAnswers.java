@@ -2,10 +2,8 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -48,17 +46,8 @@ interface FaultyAnswers {
             if (leaf.equals(honest.getLeaf()) && sequence == truth.getSequence()) {
                 return honest;
             }
-            ByteString lie = truth.toBuilder()
-                    .setSequence(sequence)
-                    .setRoot(new MerkleTree(List.of(leaf)).root().bytes())
-                    .build()
-                    .toByteString();
-            return SignedReply.newBuilder()
-                    .setAttestation(lie)
-                    .setSignature(SignedReplies.sign(ContractGroup.replica(replica), lie))
-                    .setLeaf(leaf)
-                    .setLeafCount(1)
-                    .build();
+            return SignedReplies.alone(
+                    ContractGroup.replica(replica), truth.toBuilder().setSequence(sequence), leaf);
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError("the replica's own attestation must parse", e);
         }

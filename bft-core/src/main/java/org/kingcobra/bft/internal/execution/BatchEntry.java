@@ -1,0 +1,35 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * One entry of a batch's Merkle tree. It names its group and batch, because other COSE tools compare entries only.
+ *
+ * @param request the SHA-256 of the envelope that this batch executed. It is empty for an event, and for an answer with a
+ *     remembered result: replicas recognise a repeated operation by a weak hash, which its client could make collide
+ * @param leaf an encoded {@code Leaf}
+ */
+public record BatchEntry(ByteString group, long sequence, ByteString request, ByteString leaf) {
+    private static final int FIELDS = 4;
+
+    /** The CBOR array {@code [group, sequence, request, leaf]}. A large leaf is not copied. */
+    public ByteString encode() {
+        return new Cbor.Writer()
+                .array(FIELDS)
+                .bytes(group)
+                .unsigned(sequence)
+                .bytes(request)
+                .bytesHead(leaf.size())
+                .finish()
+                .concat(leaf);
+    }
+
+    /** Throws {@link IllegalArgumentException} if the bytes are not the encoding of an entry. */
+    public static BatchEntry decode(ByteString bytes) {
+        Cbor.Reader reader = new Cbor.Reader(bytes).array(FIELDS);
+        BatchEntry entry =
+                new BatchEntry(reader.bytes(), reader.unsigned(Long.MAX_VALUE), reader.bytes(), reader.bytes());
+        reader.end();
+        return entry;
+    }
+}
