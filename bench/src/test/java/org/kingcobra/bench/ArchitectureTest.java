@@ -82,6 +82,20 @@ class ArchitectureTest {
                     access -> access.getTargetOwner().getName().startsWith("org.ojalgo.optimisation")
                             && access.getName().matches("integer|binary|setInteger")));
 
+    /**
+     * Several algorithms of JGraphT 1.5.3 give wrong answers without an error (findings/jgrapht-*.sh). Compare an algorithm with brute force
+     * before you add it here. Dinic's is right on directed graphs.
+     */
+    @ArchTest
+    static final ArchRule onlyCheckedAlgorithmsOfJGraphTAreUsed = noClasses()
+            .should()
+            .dependOnClassesThat(describe(
+                    "are algorithms of JGraphT that nobody has checked",
+                    type -> type.getName()
+                            .matches("org\\.jgrapht\\.alg\\.(?!interfaces\\.|("
+                                    + "connectivity\\.(ConnectivityInspector|KosarajuStrongConnectivityInspector)"
+                                    + "|flow\\.DinicMFImpl|matching\\.MaximumWeightBipartiteMatching)$).*")));
+
     @ArchTest
     static final ArchRule onlyTheTableReaderKnowsParquet = noClasses()
             .that()

@@ -1,5 +1,5 @@
 /**
- * The one reader of tables, for {@code fuse}, {@code flow} and {@code equilibrium}. It gives a right answer or none.
+ * The one reader of tables, for {@code fuse}, {@code flow}, {@code merit} and {@code equilibrium}. It gives a right answer or none.
  * Where a guess could change the answer, it throws a {@code UsageException} that names the option.
  */
 @NullMarked

@@ -1,0 +1,164 @@
+package org.kingcobra.cli.merit;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.advice.Merit;
+import org.kingcobra.advice.Merit.Citation;
+import org.kingcobra.advice.Merit.Explanation;
+import org.kingcobra.advice.Merit.Score;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.table.TableOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "merit",
+        description = "Ranks members by the trust and blame that flow to them from members whom you trust.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        footer = {
+            "",
+            "The table has the columns rater,ratee,rating,time. A rating is a whole number from -10 to 10.",
+            "The newest rating of a pair counts, and it loses half of its weight after each 30 days.",
+            "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that the seeds know nothing. See docs/advice.md.",
+            "",
+            "Exit status: 0, 1 after a malformed line, 2 for wrong usage."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class MeritCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--ratings",
+            required = true,
+            paramLabel = "FILE",
+            description = "a CSV or Parquet table; - for standard input")
+    private Path ratings;
+
+    @Option(
+            names = "--seeds",
+            required = true,
+            split = "\\s*,\\s*",
+            splitSynopsisLabel = ",",
+            paramLabel = "MEMBER",
+            description = "the members whom you trust without evidence")
+    private List<String> seeds;
+
+    @Option(names = "--explain", paramLabel = "MEMBER", description = "only this member, with its two minimum cuts")
+    private Optional<String> explain = Optional.empty();
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            description = "the time of the scores; later ratings do not count (default: that of the newest rating)")
+    private Optional<String> at = Optional.empty();
+
+    @Option(
+            names = "--top",
+            paramLabel = "N",
+            defaultValue = "10",
+            description = "how many of the best and of the worst members the text shows (default: 10)")
+    private int top;
+
+    @Option(names = "--json", description = "one JSON object with all members")
+    private boolean json;
+
+    @Mixin
+    private RatingsTable.Columns columns;
+
+    @Mixin
+    private TableOptions tableOptions;
+
+    @Override
+    public Integer call() throws UsageException, IOException {
+        if (top < 1 || seeds.isEmpty()) {
+            throw new UsageException("expected at least one seed, and --top of at least 1");
+        }
+        try (Table table = Table.open(ratings, tableOptions)) {
+            RatingsTable file = new RatingsTable(table, columns);
+            say("read as: " + file.description());
+            List<Citation<String>> citations = file.read(this::say);
+            print(report(citations, time(file, citations)));
+            return file.isMalformed() ? ExitCode.FOUND_WRONG : ExitCode.OK;
+        }
+    }
+
+    private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) throws UsageException {
+        if (at.isPresent() && !file.hasTimes()) {
+            throw new UsageException("expected a table with times beside --at; name their column with --time-column");
+        }
+        if (at.isPresent()) {
+            return Optional.of(Instant.ofEpochMilli(file.millis(at.get())));
+        }
+        return citations.stream()
+                .map(Citation::timeMillis)
+                .max(Long::compare)
+                .filter(newest -> file.hasTimes())
+                .map(Instant::ofEpochMilli);
+    }
+
+    private MeritReport report(List<Citation<String>> citations, Optional<Instant> time) throws UsageException {
+        Set<String> named = citations.stream()
+                .flatMap(citation -> Stream.of(citation.from(), citation.to()))
+                .collect(Collectors.toSet());
+        List<String> unknown = Stream.concat(seeds.stream(), explain.stream())
+                .filter(member -> !named.contains(member))
+                .toList();
+        if (!unknown.isEmpty()) {
+            throw new UsageException("expected members who rate or are rated, but no rating names "
+                    + Table.quoted(unknown) + "; write them as the table does");
+        }
+        Merit<String> merit =
+                Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L));
+        if (!merit.silentSeeds().isEmpty()) {
+            say("no trust flows from " + Table.quoted(merit.silentSeeds())
+                    + ": no positive rating of theirs counts at that time");
+        }
+        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+        Optional<Explanation<String>> explained = explain.map(merit::explain);
+        List<Score<String>> scores = explained
+                .map(one -> List.of(one.score()))
+                .orElseGet(() -> merit.ranking(done ->
+                        progress.at("ranked " + done + " of " + merit.members().size() + " members")));
+        return new MeritReport(seeds, time, scores, explained);
+    }
+
+    private void print(MeritReport report) throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            report.printJson(out);
+        } else {
+            report.printText(out, top);
+        }
+        out.flush();
+    }
+
+    private void say(String line) {
+        spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new MeritCommand();
+        }
+    }
+}

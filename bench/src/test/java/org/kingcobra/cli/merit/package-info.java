@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.merit;
+
+import org.jspecify.annotations.NullMarked;
