@@ -62,6 +62,31 @@ public interface Client extends AutoCloseable {
                 .thenApply(reply -> NamedRequest.answer(request, reply));
     }
 
+    /**
+     * As {@link #call(Request)}, and also waits until a quorum of replicas has signed the answer. A query is ordered for
+     * this. A refusal is returned with its receipt, not thrown. The request travels alone, so the file shows no other.
+     *
+     * @throws NoReceiptException if the request was answered, but too few replicas signed within the timeout
+     * @throws ClientException as {@link #execute(int, ByteString)} does
+     */
+    default <R> Receipt<R> receipt(Request<R> request) {
+        ByteString payload = NamedRequest.payloadOf(request);
+        Receipt<ByteString> raw = request instanceof Query<R>
+                ? readReceipt(NamedRequest.TAG, payload)
+                : receipt(NamedRequest.TAG, payload);
+        return new Receipt<>(NamedRequest.answer(request, raw.reply()), raw.reply(), raw.sequence(), raw.file());
+    }
+
+    /** As {@link #receipt(Request)}, for a command as {@link #execute(int, ByteString)} takes it. */
+    default Receipt<ByteString> receipt(int service, ByteString payload) {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
+    }
+
+    /** As {@link #receipt(Request)}, for a query as {@link #read(int, ByteString)} takes it. */
+    default Receipt<ByteString> readReceipt(int service, ByteString query) {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
+    }
+
     /** Subscribes to the events of a type that typed services publish without a subject, as {@link #subscribe} does. */
     default <E> Subscription on(Class<E> type, Consumer<? super E> listener) {
         return on(type, "", listener);

@@ -4,6 +4,7 @@ package org.kingcobra.bft;
 public abstract sealed class ClientException extends RuntimeException
         permits IndeterminateOutcomeException,
                 NoQuorumReplyException,
+                NoReceiptException,
                 NotSentException,
                 ClientNotPermittedException,
                 ResultForgottenException,

@@ -96,34 +96,41 @@ class ArchitectureTest {
     };
 
     /** Which packages each one may know beside {@code model}, by the last part of their names; {@code wire} is generated. */
-    private static final Map<String, String> MAY_KNOW = new TreeMap<>(Map.ofEntries(
-            Map.entry(ROOT + ".model", ""),
-            Map.entry(CRYPTO, ""),
-            Map.entry(ROOT + ".state", "wire"),
-            Map.entry(ROOT + ".membership", "crypto state wire"),
-            Map.entry(ROOT + ".admin", "bft crypto membership state"),
-            Map.entry(ROOT + ".schema", "state"),
-            Map.entry(ROOT, "crypto membership schema state"),
-            Map.entry(ROOT + ".service", "bft schema state"),
-            Map.entry(ROOT + ".testing", "bft crypto engine execution order schema service state wire"),
-            Map.entry(ROOT + ".time", "bft schema service state"),
-            Map.entry(ROOT + ".idempotency", "bft schema service state"),
-            Map.entry(ROOT + ".metrics", "bft"),
-            Map.entry(ROOT + ".verify", "bft crypto execution membership wire"),
-            Map.entry(INTERNAL + ".wire", ""),
-            Map.entry(INTERNAL + ".engine", "bft"),
-            Map.entry(INTERNAL + ".order", "crypto membership wire"),
-            Map.entry(INTERNAL + ".execution", "bft crypto engine membership order schema state wire"),
-            Map.entry(INTERNAL + ".client", "bft crypto execution membership order wire"),
-            Map.entry(INTERNAL + ".transfer", "membership order state wire"),
-            Map.entry(INTERNAL + ".log", "bft order state wire"),
-            Map.entry(INTERNAL + ".replica", "bft crypto engine execution log membership order state transfer wire"),
-            Map.entry(INTERNAL + ".backup", "bft crypto engine execution log membership order state transfer wire"),
-            Map.entry(INTERNAL + ".bftsmart", "bft engine"),
-            Map.entry(INTERNAL + ".net", "bft crypto wire"),
-            Map.entry(
-                    INTERNAL + ".runtime",
-                    "backup bft client crypto engine execution log membership net order replica state transfer wire")));
+    private static final Map<String, String> MAY_KNOW = new TreeMap<>(
+            Map.ofEntries(
+                    Map.entry(ROOT + ".model", ""),
+                    Map.entry(CRYPTO, ""),
+                    Map.entry(ROOT + ".state", "wire"),
+                    Map.entry(ROOT + ".membership", "crypto state wire"),
+                    Map.entry(ROOT + ".admin", "bft crypto membership state"),
+                    Map.entry(ROOT + ".schema", "state"),
+                    Map.entry(ROOT, "crypto membership schema state"),
+                    Map.entry(ROOT + ".service", "bft schema state"),
+                    Map.entry(
+                            ROOT + ".testing",
+                            "bft crypto engine execution membership order schema service state verify wire"),
+                    Map.entry(ROOT + ".time", "bft schema service state"),
+                    Map.entry(ROOT + ".idempotency", "bft schema service state"),
+                    Map.entry(ROOT + ".metrics", "bft"),
+                    Map.entry(ROOT + ".verify", "bft crypto execution membership order wire"),
+                    Map.entry(INTERNAL + ".wire", ""),
+                    Map.entry(INTERNAL + ".engine", "bft"),
+                    Map.entry(INTERNAL + ".order", "crypto membership wire"),
+                    Map.entry(INTERNAL + ".execution", "bft crypto engine membership order schema state wire"),
+                    Map.entry(INTERNAL + ".client", "bft crypto execution membership order wire"),
+                    Map.entry(INTERNAL + ".transfer", "membership order state wire"),
+                    Map.entry(INTERNAL + ".log", "bft order state wire"),
+                    Map.entry(
+                            INTERNAL + ".replica",
+                            "bft crypto engine execution log membership order state transfer wire"),
+                    Map.entry(
+                            INTERNAL + ".backup",
+                            "bft crypto engine execution log membership order state transfer wire"),
+                    Map.entry(INTERNAL + ".bftsmart", "bft engine"),
+                    Map.entry(INTERNAL + ".net", "bft crypto wire"),
+                    Map.entry(
+                            INTERNAL + ".runtime",
+                            "backup bft client crypto engine execution log membership net order replica state transfer verify wire")));
 
     /** The files below the pure log, and the thread that writes them. */
     private static final DescribedPredicate<JavaClass> REAL_FILES = named(

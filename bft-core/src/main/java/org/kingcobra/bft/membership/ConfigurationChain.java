@@ -98,6 +98,11 @@ public final class ConfigurationChain {
         return new ConfigurationChain(group, List.of(ChainLink.unsigned(Configuration.first(replicas))));
     }
 
+    /** This chain as it was before the first reconfiguration. */
+    public ConfigurationChain genesisOnly() {
+        return new ConfigurationChain(group, links.subList(0, 1));
+    }
+
     public Digest groupId() {
         return group;
     }

@@ -21,6 +21,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
@@ -28,20 +29,26 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.verify.ProofFile;
 
 /**
  * One replica host in the calling thread, for unit tests of services, the user's own included: real envelopes, real signatures, no
@@ -152,12 +159,16 @@ public final class ServiceHarness {
 
     /** As {@link #execute}, several operations in one envelope. */
     public List<Reply> executeTogether(Identity who, int service, List<ByteString> payloads) {
+        return order(sign(who, service, payloads));
+    }
+
+    private ByteString sign(Identity who, int service, List<ByteString> payloads) {
         long first = operationCounts.getOrDefault(who.id(), 0L) + 1;
         operationCounts.put(who.id(), first + payloads.size() - 1);
         List<RequestedOperation> operations = payloads.stream()
                 .map(payload -> new RequestedOperation(service, payload))
                 .toList();
-        return order(new EnvelopeSigner(GENESIS.groupId(), who).sign(first, first, operations));
+        return new EnvelopeSigner(GENESIS.groupId(), who).sign(first, first, operations);
     }
 
     /** Orders any bytes as an envelope; no replies if they are none. */
@@ -167,8 +178,33 @@ public final class ServiceHarness {
 
     /** As {@link #order}, several in one batch. */
     public List<Reply> orderTogether(List<ByteString> envelopes) {
+        return deliver(apply(envelopes));
+    }
+
+    private Execution apply(List<ByteString> envelopes) {
         List<byte[]> batch = envelopes.stream().map(ByteString::toByteArray).toList();
-        Execution execution = host.apply(DecidedBatch.wrapping(host.sequence() + 1, batch));
+        return host.apply(DecidedBatch.wrapping(host.sequence() + 1, batch));
+    }
+
+    /** The harness is a group of one replica, whose signature is a quorum. */
+    private Receipt<ByteString> receipt(ByteString envelope) {
+        Execution execution = apply(List.of(envelope));
+        Reply reply = deliver(execution).get(0);
+        ByteString attestation = SignedReplies.attestation(GENESIS, 0, execution);
+        SignedReply signed = SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICA, attestation));
+        try {
+            Attestation batch = SignedReplies.attestationOf(signed);
+            List<ByteString> parts = CoseReceipt.fileParts(
+                    envelope, SignedReplies.entry(batch, signed), List.of(CoseReceipt.of(REPLICA.id(), batch, signed)));
+            ProofFile file = ProofFile.of(ProofFile.Kind.RECEIPT, ConfigurationChain.of(GENESIS), parts);
+            return Receipt.of(reply, execution.sequence(), file.encode());
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("the host's own attestation must parse", e);
+        }
+    }
+
+    /** Records a batch's events and failures, calls the listeners, and returns the replies. */
+    private List<Reply> deliver(Execution execution) {
         List<Reply> replies = new ArrayList<>();
         int eventsBefore = events.size();
         for (Execution.Answer answer : execution.leaves()) {
@@ -348,6 +384,16 @@ public final class ServiceHarness {
         @Override
         public CompletableFuture<Reply> submitRead(int service, ByteString query) {
             return CompletableFuture.completedFuture(ServiceHarness.this.read(service, query));
+        }
+
+        @Override
+        public Receipt<ByteString> receipt(int service, ByteString payload) {
+            return ServiceHarness.this.receipt(sign(identity, service, List.of(payload)));
+        }
+
+        @Override
+        public Receipt<ByteString> readReceipt(int service, ByteString query) {
+            return receipt(HostCommands.TAG, HostCommands.read(service, query));
         }
 
         @Override

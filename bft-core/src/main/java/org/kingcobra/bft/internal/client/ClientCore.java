@@ -6,7 +6,9 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
@@ -86,6 +88,8 @@ public final class ClientCore<C> {
     private final UnorderedReads<C> reads;
     private final Backoff<C> backoff;
     private final List<ClientEffect<C>> effects = new ArrayList<>();
+    /** By the number of the operation. */
+    private final TreeMap<Long, ReceiptCollector<C>> receipts = new TreeMap<>();
     /** Whether the group has forgotten this client: it goes on with a fresh number once nothing is in flight. */
     private boolean forgotten;
 
@@ -124,6 +128,23 @@ public final class ClientCore<C> {
     /** Adds an operation, which leaves with the next {@link #flush}. */
     public void add(RequestedOperation operation, C caller) {
         queue.add(new Asked<>(operation, caller));
+    }
+
+    /** As {@link #add}, and gathers a quorum's signatures of the answer until {@link #endReceipt}. */
+    public void addForReceipt(RequestedOperation operation, C caller) {
+        queue.add(new Asked<>(operation, caller, /* wantsReceipt= */ true));
+    }
+
+    /** Stops gathering signatures for a caller, and returns how many replicas have agreed. */
+    public int endReceipt(C caller) {
+        for (Map.Entry<Long, ReceiptCollector<C>> entry : receipts.entrySet()) {
+            ReceiptCollector<C> collector = entry.getValue();
+            if (collector.caller().equals(caller)) {
+                receipts.remove(entry.getKey());
+                return collector.signers();
+            }
+        }
+        return 0;
     }
 
     /** Starts a read: unordered if possible, otherwise as an ordered operation (rule 15). */
@@ -244,6 +265,9 @@ public final class ClientCore<C> {
         OutgoingEnvelope<C> outgoing = new OutgoingEnvelope<>(bytes, first, asked, collector);
         outgoing.sendingAt(sentMicros, settings.retryMicros());
         sent.put(outgoing);
+        if (asked.get(0).wantsReceipt()) {
+            receipts.put(first, new ReceiptCollector<>(bytes, asked.get(0).caller(), io));
+        }
         effects.add(new ClientEffect.Send<>(bytes, first, floor, operations));
     }
 
@@ -282,6 +306,10 @@ public final class ClientCore<C> {
             effects.add(new ClientEffect.Blame<>(fault));
         }
         outcome.ifPresent(effects::add);
+        ReceiptCollector<C> receipt = receipts.get(first);
+        if (receipt != null) {
+            receipt.add(replica, reply, answer.get()).ifPresent(effects::add);
+        }
         sent.forgetIfSettled(first);
         flush(nowMicros);
     }

@@ -49,6 +49,9 @@ public sealed interface ClientEffect<C> {
         }
     }
 
+    /** A quorum has signed the answer to an operation that wants a receipt. The parts are those of its file. */
+    record Attested<C>(C caller, Reply reply, long sequence, List<ByteString> parts) implements ClientEffect<C> {}
+
     /** All replicas have answered, and no f+1 of them alike: more are faulty than the group tolerates. */
     record Undecided<C>(OperationId first, List<C> callers) implements ClientEffect<C> {
         public Undecided {

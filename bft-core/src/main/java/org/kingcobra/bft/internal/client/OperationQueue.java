@@ -9,8 +9,16 @@ import org.kingcobra.bft.model.Limits;
 
 /** Operations that wait to be gathered into an envelope. */
 final class OperationQueue<C> {
-    /** An operation and who waits for its reply. */
-    record Asked<C>(RequestedOperation operation, C caller) {}
+    /**
+     * An operation and who waits for its reply.
+     *
+     * @param wantsReceipt then it travels alone, because a receipt shows the whole envelope
+     */
+    record Asked<C>(RequestedOperation operation, C caller, boolean wantsReceipt) {
+        Asked(RequestedOperation operation, C caller) {
+            this(operation, caller, false);
+        }
+    }
 
     private final ClientCore.Settings settings;
     private final ArrayDeque<Asked<C>> waiting = new ArrayDeque<>();
@@ -68,7 +76,10 @@ final class OperationQueue<C> {
         long most = Math.min(settings.envelopeOperations(), floor + Limits.WINDOW_OPERATIONS - nextNumber);
         while (!waiting.isEmpty() && taken.size() < most) {
             bytes += bytes(waiting.element());
-            if (bytes > settings.envelopeBytes() && !taken.isEmpty()) {
+            if (!taken.isEmpty()
+                    && (bytes > settings.envelopeBytes()
+                            || waiting.element().wantsReceipt()
+                            || taken.get(0).wantsReceipt())) {
                 break;
             }
             waitingBytes -= bytes(waiting.element());

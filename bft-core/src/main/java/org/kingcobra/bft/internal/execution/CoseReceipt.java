@@ -5,7 +5,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -36,6 +38,18 @@ public record CoseReceipt(
     private static final int OWN_FIELDS = 4;
     private static final String ISSUER_PREFIX = OWN_LABEL + ":";
     private static final int TEXT_BYTES_MAX = 100;
+
+    /** The receipt that a signed reply amounts to. */
+    public static CoseReceipt of(ClientId signer, Attestation batch, SignedReply reply) {
+        return new CoseReceipt(signer, batch, reply.getLeafIndex(), reply.getPathList(), reply.getSignature());
+    }
+
+    /** The parts of a receipt file: the signed envelope, the entry, and each signer's receipt. */
+    public static List<ByteString> fileParts(ByteString envelope, BatchEntry entry, List<CoseReceipt> receipts) {
+        return Stream.concat(
+                        Stream.of(envelope, entry.encode()), receipts.stream().map(CoseReceipt::encode))
+                .toList();
+    }
 
     /**
      * The bytes that a replica signs for a batch: the Sig_structure of RFC 9052, section 4.4. They are longer than a

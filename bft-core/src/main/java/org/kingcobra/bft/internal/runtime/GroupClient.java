@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,32 +28,39 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
+import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.verify.ProofFile;
 
 /**
  * The client of any group: {@link ClientCore} with threads, a clock and futures. The driver guards the core.
  */
 final class GroupClient implements Client, ReplySink {
     private static final long READ_TRY_MICROS = 125_000;
+    /** A replica whose answer was lost cannot sign that batch again. A query can be ordered again instead. */
+    private static final int QUERY_RECEIPT_TRIES = 3;
 
     private final GroupAccess group;
     private final ClientOptions options;
@@ -64,6 +74,9 @@ final class GroupClient implements Client, ReplySink {
     private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
     /** Operations that wait for the first connection, oldest first. */
     private final Map<Awaited, Unsent> unsent = new LinkedHashMap<>();
+    /** The callers that wait for a receipt. An empty result ends the wait. */
+    private final Map<Awaited, CompletableFuture<Optional<ClientEffect.Attested<Awaited>>>> receipts =
+            new ConcurrentHashMap<>();
 
     private boolean isConnected;
     private boolean lingering;
@@ -80,7 +93,13 @@ final class GroupClient implements Client, ReplySink {
      */
     record Numbering(long instance, long firstNumber) {}
 
-    private record Unsent(RequestedOperation operation, boolean isRead, long sinceMicros) {}
+    private enum Mode {
+        COMMAND,
+        READ,
+        RECEIPT
+    }
+
+    private record Unsent(RequestedOperation operation, Mode mode, long sinceMicros) {}
 
     /**
      * A client that sends nothing until it is {@link #connected}.
@@ -153,6 +172,9 @@ final class GroupClient implements Client, ReplySink {
             group.read(this, read);
         } else if (effect instanceof ClientEffect.ReadDone<Awaited> read) {
             completions.answer(read.caller(), read.reply());
+        } else if (effect instanceof ClientEffect.Attested<Awaited> attested) {
+            Optional.ofNullable(receipts.get(attested.caller()))
+                    .ifPresent(waiting -> waiting.complete(Optional.of(attested)));
         } else if (effect instanceof ClientEffect.Repeat<Awaited> repeat) {
             group.submitToAll(repeat.envelope());
         } else if (effect instanceof ClientEffect.Resend<Awaited> resend) {
@@ -193,13 +215,7 @@ final class GroupClient implements Client, ReplySink {
     void connected() {
         driver.act(() -> {
             isConnected = true;
-            unsent.forEach((caller, waiting) -> {
-                if (waiting.isRead()) {
-                    core.read(waiting.operation(), caller, nowMicros());
-                } else {
-                    core.add(waiting.operation(), caller);
-                }
-            });
+            unsent.forEach((caller, waiting) -> add(waiting.operation(), waiting.mode(), caller));
             unsent.clear();
             core.flush(nowMicros());
         });
@@ -235,34 +251,44 @@ final class GroupClient implements Client, ReplySink {
 
     @Override
     public CompletableFuture<Reply> submit(int service, ByteString payload) {
-        return start(new RequestedOperation(service, payload), /* isRead= */ false, /* blocking= */ false)
-                .reply();
+        return submit(new RequestedOperation(service, payload), Mode.COMMAND);
     }
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return start(new RequestedOperation(service, query), /* isRead= */ true, /* blocking= */ false)
-                .reply();
+        return submit(new RequestedOperation(service, query), Mode.READ);
     }
 
-    private Awaited start(RequestedOperation operation, boolean isRead, boolean blocking) {
+    private CompletableFuture<Reply> submit(RequestedOperation operation, Mode mode) {
+        Awaited caller = Awaited.of(operation, /* blocking= */ false);
+        start(operation, mode, caller);
+        return caller.reply();
+    }
+
+    private void start(RequestedOperation operation, Mode mode, Awaited caller) {
         group.payloadLimit().check(operation.payload());
-        Awaited caller = Awaited.of(operation, blocking);
         room.takeInTime(caller.bytes(), options.timeoutMillis());
         driver.act(() -> {
             if (end != null) {
                 room.give(caller.bytes());
                 throw end.get();
             } else if (!isConnected) {
-                unsent.put(caller, new Unsent(operation, isRead, nowMicros()));
-            } else if (isRead) {
-                core.read(operation, caller, nowMicros());
+                unsent.put(caller, new Unsent(operation, mode, nowMicros()));
             } else {
-                core.add(operation, caller);
-                flushOrLinger();
+                add(operation, mode, caller);
+                if (mode != Mode.READ) {
+                    flushOrLinger();
+                }
             }
         });
-        return caller;
+    }
+
+    private void add(RequestedOperation operation, Mode mode, Awaited caller) {
+        switch (mode) {
+            case COMMAND -> core.add(operation, caller);
+            case READ -> core.read(operation, caller, nowMicros());
+            case RECEIPT -> core.addForReceipt(operation, caller);
+        }
     }
 
     private void checkOpen() {
@@ -289,19 +315,77 @@ final class GroupClient implements Client, ReplySink {
 
     @Override
     public Reply execute(int service, ByteString payload) {
-        return call(new RequestedOperation(service, payload), /* isRead= */ false);
+        return call(new RequestedOperation(service, payload), Mode.COMMAND);
     }
 
     @Override
     public Reply read(int service, ByteString query) {
-        return call(new RequestedOperation(service, query), /* isRead= */ true);
+        return call(new RequestedOperation(service, query), Mode.READ);
     }
 
-    private Reply call(RequestedOperation requested, boolean isRead) {
+    @Override
+    public Receipt<ByteString> receipt(int service, ByteString payload) {
+        return gather(new RequestedOperation(service, payload), options.timeoutMillis());
+    }
+
+    @Override
+    public Receipt<ByteString> readReceipt(int service, ByteString query) {
+        RequestedOperation ordered = new RequestedOperation(HostCommands.TAG, HostCommands.read(service, query));
+        for (int tries = 1; ; tries++) {
+            try {
+                return gather(ordered, options.timeoutMillis() / QUERY_RECEIPT_TRIES);
+            } catch (NoReceiptException e) {
+                if (tries == QUERY_RECEIPT_TRIES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Waits for the reply as any call does, and then at most so long for the signatures of a quorum. */
+    private Receipt<ByteString> gather(RequestedOperation operation, long waitMillis) {
+        Awaited caller = Awaited.of(operation, /* blocking= */ true);
+        CompletableFuture<Optional<ClientEffect.Attested<Awaited>>> gathered = new CompletableFuture<>();
+        receipts.put(caller, gathered);
+        Reply reply;
+        int signers;
+        try {
+            reply = call(operation, Mode.RECEIPT, caller);
+            awaitQuietly(gathered, waitMillis);
+        } finally {
+            signers = driver.actAndGet(() -> core.endReceipt(caller));
+            receipts.remove(caller);
+        }
+        ConfigurationChain chain = group.configurations();
+        ClientEffect.Attested<Awaited> attested =
+                gathered.getNow(Optional.empty()).orElse(null);
+        if (attested == null) {
+            throw new NoReceiptException(reply, signers, chain.newest().size().quorum());
+        }
+        ProofFile file = ProofFile.of(ProofFile.Kind.RECEIPT, chain, attested.parts());
+        return Receipt.of(attested.reply(), attested.sequence(), file.encode());
+    }
+
+    /** The caller reads the outcome from the future. An interrupt ends the wait, and stays set. */
+    private static void awaitQuietly(CompletableFuture<?> future, long millis) {
+        try {
+            future.get(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // The future has no value, which the caller reports.
+        }
+    }
+
+    private Reply call(RequestedOperation requested, Mode mode) {
+        return call(requested, mode, Awaited.of(requested, /* blocking= */ true));
+    }
+
+    private Reply call(RequestedOperation requested, Mode mode, Awaited operation) {
         if (Thread.currentThread().isInterrupted()) {
             throw new NotSentException("the thread was interrupted before");
         }
-        Awaited operation = start(requested, isRead, /* blocking= */ true);
+        start(requested, mode, operation);
         try {
             return Awaited.await(operation.reply());
         } catch (InterruptedException e) {
@@ -408,5 +492,6 @@ final class GroupClient implements Client, ReplySink {
             return ImmutableList.copyOf(Iterables.concat(takeUnsent(0), core.takeCallers()));
         });
         completions.fail(unanswered, reason.get());
+        receipts.values().forEach(waiting -> waiting.complete(Optional.empty()));
     }
 }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -20,6 +21,8 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.verify.ProofFile;
 
 /** What clients make of a replica that answers wrongly. */
 abstract class FaultyReplicaContract extends ContractSupport {
@@ -45,6 +48,11 @@ abstract class FaultyReplicaContract extends ContractSupport {
             var verified = SignedReplies.verify(evidence, contract.group.genesis(), Ed25519.fastest())
                     .toOptional();
             assertEquals(liar, verified.orElseThrow().replica());
+            ConfigurationChain chain = ConfigurationChain.of(contract.group.genesis());
+            Receipt<ByteString> receipt = client.receipt(Chronicle.TAG, Chronicle.line("with a receipt"));
+            for (ByteString file : List.of(ProofFile.of(fault, chain).encode(), receipt.file())) {
+                assertEquals("", ProofFile.verify(file, chain).match(proven -> "", reason -> reason));
+            }
             assertEquals(
                     List.of(liar),
                     client.faults().stream()

@@ -1,0 +1,91 @@
+package org.kingcobra.bft.internal.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.BatchEntry;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * Gathers the answers to an envelope of one operation, until a quorum has signed the same entry of the same batch.
+ * A correct replica executes the operation once and so has one such answer. One answer a seat is kept. Pure.
+ */
+final class ReceiptCollector<C> {
+    private record Signed(int seat, BatchEntry entry, Attestation batch, CoseReceipt receipt) {}
+
+    private final ByteString envelope;
+    private final Digest digest;
+    private final C caller;
+    private final ClientCore.ClientIo<C> io;
+    private final Map<Integer, Signed> bySeat = new TreeMap<>();
+    private int signers;
+
+    ReceiptCollector(ByteString envelope, C caller, ClientCore.ClientIo<C> io) {
+        this.envelope = envelope;
+        this.digest = Digest.of(envelope);
+        this.caller = caller;
+        this.io = io;
+    }
+
+    C caller() {
+        return caller;
+    }
+
+    /** The most replicas that have agreed so far. */
+    int signers() {
+        return signers;
+    }
+
+    /** Takes any answer of a replica, and returns the receipt's parts if a quorum now agrees with it. */
+    Optional<ClientEffect<C>> add(int seat, SignedReply reply, EnvelopeAnswer answer) {
+        Configuration keys = io.configuration();
+        Optional<Signed> signed = answer.replies().size() == 1 ? read(seat, reply, keys) : Optional.empty();
+        if (signed.isEmpty()) {
+            return Optional.empty();
+        }
+        Signed news = signed.get();
+        bySeat.put(seat, news);
+        List<CoseReceipt> agreeing = bySeat.values().stream()
+                .filter(other -> keys.votes(other.seat) && keys.seatOf(other.receipt.signer()) == other.seat)
+                .filter(other -> other.entry.equals(news.entry) && other.batch.equals(news.batch))
+                .map(Signed::receipt)
+                .toList();
+        signers = Math.max(signers, agreeing.size());
+        if (agreeing.size() < keys.size().quorum()) {
+            return Optional.empty();
+        }
+        Reply result = answer.replies().get(0);
+        return Optional.of(new ClientEffect.Attested<>(
+                caller, result, news.entry.sequence(), CoseReceipt.fileParts(envelope, news.entry, agreeing)));
+    }
+
+    private Optional<Signed> read(int seat, SignedReply reply, Configuration keys) {
+        boolean counts = keys.votes(seat)
+                && reply.getRequest().equals(digest.bytes())
+                && io.verify(reply)
+                        .toOptional()
+                        .filter(verified -> verified.replica() == seat)
+                        .isPresent();
+        if (!counts) {
+            return Optional.empty();
+        }
+        try {
+            Attestation batch = SignedReplies.attestationOf(reply).toBuilder()
+                    .clearReplica()
+                    .build();
+            CoseReceipt receipt = CoseReceipt.of(keys.key(seat).orElseThrow(), batch, reply);
+            return Optional.of(new Signed(seat, SignedReplies.entry(batch, reply), batch, receipt));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("expected an attestation in a verified reply", e);
+        }
+    }
+}

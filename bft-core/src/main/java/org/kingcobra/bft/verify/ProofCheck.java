@@ -1,0 +1,246 @@
+package org.kingcobra.bft.verify;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.execution.BatchEntry;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Wire;
+import org.kingcobra.bft.verify.Proven.Culprit;
+import org.kingcobra.bft.verify.Proven.Signers;
+
+/** The checks of a {@link ProofFile}. Each one throws an {@link IllegalArgumentException} with the reason for a refusal. */
+final class ProofCheck {
+    private final ConfigurationChain chain;
+    private final SignatureCheck signatures;
+    private final OfflineVerifier verifier;
+
+    private ProofCheck(ConfigurationChain chain, SignatureCheck signatures) {
+        this.chain = chain;
+        this.signatures = signatures;
+        this.verifier = new OfflineVerifier(chain, signatures);
+    }
+
+    static Decoded<Proven> check(ProofFile file, ConfigurationChain trusted, SignatureCheck signatures) {
+        try {
+            ProofCheck check = new ProofCheck(longerChain(file, trusted, signatures), signatures);
+            List<ByteString> parts = file.parts();
+            return Decoded.valid(
+                    switch (file.kind()) {
+                        case RECEIPT -> check.receipt(parts);
+                        case FAULTY_VOTES ->
+                            new Proven.Faults(
+                                    parts.stream().map(check::faultyVotes).toList());
+                        case FAULTY_REPLY ->
+                            new Proven.Faults(List.of(check.faultyReply(parts.get(0), parts.subList(1, parts.size()))));
+                    });
+        } catch (IllegalArgumentException e) {
+            return Decoded.invalid(String.valueOf(e.getMessage()));
+        } catch (InvalidProtocolBufferException e) {
+            return Decoded.invalid("a part of it is damaged: " + e.getMessage());
+        }
+    }
+
+    /** The file's chain must verify from the genesis on, and agree with the trusted one as far as both reach. */
+    private static ConfigurationChain longerChain(
+            ProofFile file, ConfigurationChain trusted, SignatureCheck signatures) {
+        checkArgument(
+                file.group().equals(trusted.groupId()),
+                "it belongs to group %s, not to group %s",
+                file.group(),
+                trusted.groupId());
+        ConfigurationChain stated = trusted.genesisOnly();
+        for (ByteString page : file.chain()) {
+            stated = stated.extendedBy(page, signatures);
+        }
+        checkArgument(
+                List.copyOf(stated.pages().values()).equals(file.chain()),
+                "its chain of configurations is damaged, or a quorum has not signed it");
+        long common = Math.min(stated.newest().number(), trusted.newest().number());
+        for (long number = 1; number <= common; number++) {
+            checkArgument(
+                    stated.numbered(number).equals(trusted.numbered(number)),
+                    "its configuration %s is not the group's: retired keys may have signed it",
+                    number);
+        }
+        return stated.newest().number() > common ? stated : trusted;
+    }
+
+    private Proven receipt(List<ByteString> parts) throws InvalidProtocolBufferException {
+        checkArgument(parts.size() > 2, "expected a request, an entry and signatures");
+        BatchEntry entry = BatchEntry.decode(parts.get(1));
+        checkArgument(entry.group().equals(chain.groupId().bytes()), "its entry belongs to another group");
+        checkArgument(entry.sequence() != SignedReplies.NO_BATCH, "its entry belongs to no batch");
+        List<CoseReceipt> receipts = parts.subList(2, parts.size()).stream()
+                .map(part -> CoseReceipt.decode(part, entry.group()))
+                .toList();
+        Signers signers = signers(receipts.stream().map(CoseReceipt::signer).toList(), GroupSize::quorum);
+        Attestation batch = signedBatch(receipts.get(0), parts.get(1));
+        checkArgument(batch.getSequence() == entry.sequence(), "its entry and its signatures name different batches");
+        for (CoseReceipt receipt : receipts.subList(1, receipts.size())) {
+            checkArgument(signedBatch(receipt, parts.get(1)).equals(batch), "its signers disagree about the batch");
+        }
+        checkArgument(
+                entry.request().equals(Digest.of(parts.get(0)).bytes()),
+                "its request is not the one that the replicas executed");
+        Envelope envelope = new EnvelopeCheck(chain.groupId(), signatures)
+                .check(parts.get(0))
+                .match(valid -> valid, reason -> {
+                    throw new IllegalArgumentException("its request is invalid: " + reason);
+                });
+        Reply reply = reply(envelope, entry.leaf());
+        RequestedOperation asked = envelope.operations().get(0);
+        Optional<RequestedOperation> query = query(asked);
+        return new Proven.Answered(
+                envelope.operationId(0),
+                query.orElse(asked),
+                query.isPresent(),
+                reply,
+                entry.sequence(),
+                batch.getHistory().isEmpty() ? chain.groupId() : new Digest(batch.getHistory()),
+                signers);
+    }
+
+    /** The fields that a receipt's signer has signed, with the root that its path leads to. */
+    private Attestation signedBatch(CoseReceipt receipt, ByteString entry) {
+        String signer = receipt.signer().abbreviated();
+        Digest root = MerkleTree.rootOfEncoded(
+                        entry, receipt.leafIndex(), receipt.batch().getLeafCount(), receipt.path())
+                .orElseThrow(() -> new IllegalArgumentException("the path of key " + signer + " fits no tree"));
+        Attestation batch = receipt.batch().toBuilder().setRoot(root.bytes()).build();
+        checkArgument(
+                signatures.verify(
+                        receipt.signer(), CoseReceipt.signedBytes(receipt.signer(), batch), receipt.signature()),
+                "the signature of key %s does not cover this entry",
+                signer);
+        return batch;
+    }
+
+    private static Reply reply(Envelope envelope, ByteString leaf) throws InvalidProtocolBufferException {
+        EnvelopeReply answer = Wire.parse(Leaf.getDefaultInstance(), leaf).getReply();
+        checkArgument(
+                envelope.operations().size() == 1 && answer.getResultsCount() == 1,
+                "expected one request with one result");
+        OperationResult result = answer.getResults(0);
+        Reply reply = new Reply(result.getEffective(), result.getStatus(), result.getResult());
+        checkArgument(!reply.is(HostStatus.AHEAD), "its batch had no room for the request, and did not execute it");
+        return reply;
+    }
+
+    /** The query within an ordered read. */
+    private static Optional<RequestedOperation> query(RequestedOperation asked) {
+        try {
+            return Optional.of(
+                            asked.service() == HostCommands.TAG
+                                    ? Wire.parse(HostCommand.getDefaultInstance(), asked.payload())
+                                    : HostCommand.getDefaultInstance())
+                    .filter(HostCommand::hasRead)
+                    .map(HostCommand::getRead)
+                    .map(read -> new RequestedOperation(read.getService(), read.getQuery()));
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty(); // The group has answered these bytes, so they are shown as they are.
+        }
+    }
+
+    /** Finds the newest configuration in which all these keys vote and are as many as needed. */
+    private Signers signers(List<ClientId> keys, ToIntFunction<GroupSize> needed) {
+        checkArgument(keys.stream().distinct().count() == keys.size(), "it counts one signer twice");
+        List<Configuration> seated = chain.newestFirst()
+                .filter(known -> keys.stream().allMatch(key -> known.votes(known.seatOf(key))))
+                .toList();
+        checkArgument(!seated.isEmpty(), "its signers are not the voters of any one configuration of the group");
+        Configuration configuration = seated.stream()
+                .filter(known -> keys.size() >= needed.applyAsInt(known.size()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "it needs " + needed.applyAsInt(seated.get(0).size()) + " signers, and has " + keys.size()));
+        Configuration newest = chain.newest();
+        return new Signers(
+                configuration,
+                keys,
+                keys.stream().filter(key -> !newest.votes(newest.seatOf(key))).toList());
+    }
+
+    private Culprit faultyVotes(ByteString part) {
+        ClientId key = verifier.convicted(part)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "its votes are damaged, are not signed by a replica of the group, or break no rule"));
+        Evidence evidence = MessageCodec.decodeEvidence(part).orElseThrow();
+        ReplicaFault.Kind kind = evidence instanceof Evidence.Equivocation
+                ? ReplicaFault.Kind.VOTED_TWICE
+                : ReplicaFault.Kind.PROPOSED_A_FORGERY;
+        return new Culprit(key, evidence.accused(), kind, evidence.slot().sequence(), Optional.empty());
+    }
+
+    private Culprit faultyReply(ByteString accused, List<ByteString> others) throws InvalidProtocolBufferException {
+        Attestation claim = attestation(accused);
+        ClientId key = verifier.signer(accused)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("no replica of the group has signed the accused reply"));
+        if (others.isEmpty()) {
+            checkArgument(
+                    verifier.signerOfNonsense(accused).isPresent(),
+                    "the accused reply is well-formed, and the file holds no replies that contradict it");
+            return new Culprit(
+                    key, claim.getReplica(), ReplicaFault.Kind.SIGNED_NONSENSE, claim.getSequence(), Optional.empty());
+        }
+        Attestation truth = attestation(others.get(0));
+        List<ClientId> witnesses = new ArrayList<>();
+        for (ByteString other : others) {
+            Attestation told = attestation(other);
+            checkArgument(
+                    verifier.reply(other).isPresent(), "no replica of the group has signed a contradicting reply");
+            checkArgument(
+                    told.getSequence() == claim.getSequence()
+                            && told.getSequence() != SignedReplies.NO_BATCH
+                            && told.getHistory().equals(claim.getHistory()),
+                    "its replies are not about the same batch");
+            checkArgument(hasSameOutcome(told, truth), "the contradicting replies disagree with each other");
+            witnesses.add(verifier.signer(other).orElseThrow());
+        }
+        checkArgument(!hasSameOutcome(claim, truth), "its replies agree, so they show no fault");
+        return new Culprit(
+                key,
+                claim.getReplica(),
+                ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
+                claim.getSequence(),
+                Optional.of(signers(witnesses, GroupSize::oneCorrect)));
+    }
+
+    private static Attestation attestation(ByteString signedReply) throws InvalidProtocolBufferException {
+        return SignedReplies.attestationOf(Wire.parse(SignedReply.getDefaultInstance(), signedReply));
+    }
+
+    private static boolean hasSameOutcome(Attestation one, Attestation other) {
+        return one.getRoot().equals(other.getRoot()) && one.getChainHead().equals(other.getChainHead());
+    }
+}

@@ -1,0 +1,143 @@
+package org.kingcobra.bft.verify;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.util.Arrays;
+import java.util.List;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.Cbor;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/formats.md has
+ * the layout. Nothing in a file is to be believed before {@link #verify} has accepted it.
+ *
+ * <pre>{@code
+ * Files.write(path, ProofFile.of(fault, chain).encode().toByteArray());
+ * Decoded<Proven> checked = ProofFile.verify(ByteString.copyFrom(Files.readAllBytes(path)), config.chain());
+ * }</pre>
+ *
+ * @param chain the group's configurations after the genesis, as {@link ConfigurationChain#pages()}
+ * @param parts as the kind says
+ */
+public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<ByteString> parts) {
+    /** The largest file. It has room for a leader's largest proposal. */
+    public static final int BYTES_MAX = 64 << 20;
+    /** The most parts of a file, and the most pages of its chain. */
+    public static final int PARTS_MAX = 1_024;
+    /** The usual end of a file's name. */
+    public static final String EXTENSION = ".cbor";
+
+    private static final String FORMAT_NAME = "kingcobra proof ";
+    private static final String FORMAT = FORMAT_NAME + 1;
+    private static final int FIELDS = 5;
+    private static final int TEXT_BYTES_MAX = 23;
+
+    /** The claim of a file, which determines its parts. */
+    public enum Kind {
+        /** The group gave an answer. Parts: the signed envelope, the entry, and a COSE receipt of each signer. */
+        RECEIPT("receipt"),
+        /** Replicas broke the ordering protocol. Each part is evidence for {@link OfflineVerifier#convicted}. */
+        FAULTY_VOTES("faulty votes"),
+        /** A replica signed a wrong reply. Parts: that reply, and unless it is malformed the replies of f+1 or more others. */
+        FAULTY_REPLY("faulty reply");
+
+        private final String label;
+
+        Kind(String label) {
+            this.label = label;
+        }
+    }
+
+    public ProofFile {
+        chain = List.copyOf(chain);
+        parts = List.copyOf(parts);
+        checkArgument(
+                !parts.isEmpty() && parts.size() <= PARTS_MAX && chain.size() <= PARTS_MAX,
+                "expected 1 to %s parts and at most as many pages, got %s and %s",
+                PARTS_MAX,
+                parts.size(),
+                chain.size());
+    }
+
+    /** A file with a chain that must reach the configuration of each signer. */
+    public static ProofFile of(Kind kind, ConfigurationChain chain, List<ByteString> parts) {
+        return new ProofFile(kind, chain.groupId(), List.copyOf(chain.pages().values()), parts);
+    }
+
+    /**
+     * The file of a fault that a client or an audit has found.
+     *
+     * @throws IllegalArgumentException unless the fault {@link ReplicaFault#isProof() is proof}
+     */
+    public static ProofFile of(ReplicaFault fault, ConfigurationChain chain) {
+        checkArgument(fault.isProof(), "expected a fault that convinces a stranger, got %s", fault.kind());
+        boolean isReply = fault.kind() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH
+                || fault.kind() == ReplicaFault.Kind.SIGNED_NONSENSE;
+        return of(
+                isReply ? Kind.FAULTY_REPLY : Kind.FAULTY_VOTES,
+                chain,
+                Lists.asList(fault.evidence(), fault.contradictedBy().toArray(ByteString[]::new)));
+    }
+
+    /** The file's bytes. Throws {@link IllegalArgumentException} if they would exceed {@link #BYTES_MAX}. */
+    public ByteString encode() {
+        ByteString bytes = new Cbor.Writer()
+                .array(FIELDS)
+                .text(FORMAT)
+                .text(kind.label)
+                .bytes(group.bytes())
+                .byteStrings(chain)
+                .byteStrings(parts)
+                .finish();
+        checkArgument(bytes.size() <= BYTES_MAX, "expected at most %s bytes: write several files", BYTES_MAX);
+        return bytes;
+    }
+
+    /** Reads any bytes, without copying them. The result is not verified yet. */
+    public static Decoded<ProofFile> decode(ByteString bytes) {
+        if (bytes.size() > BYTES_MAX) {
+            return Decoded.invalid("it has more than " + BYTES_MAX + " bytes, which no receipt or proof has");
+        } else if (bytes.size() < 2 || !bytes.substring(2).startsWith(ByteString.copyFromUtf8(FORMAT_NAME))) {
+            return Decoded.invalid("it does not begin as a KingCobra receipt or proof does");
+        }
+        try {
+            Cbor.Reader reader = new Cbor.Reader(bytes).array(FIELDS);
+            if (!reader.text(TEXT_BYTES_MAX).equals(FORMAT)) {
+                return Decoded.invalid("it has another version of the format: check it with the release that wrote it");
+            }
+            ProofFile file = new ProofFile(
+                    kind(reader.text(TEXT_BYTES_MAX)),
+                    new Digest(reader.bytes()),
+                    reader.byteStrings(PARTS_MAX),
+                    reader.byteStrings(PARTS_MAX));
+            reader.end();
+            return Decoded.valid(file);
+        } catch (IllegalArgumentException e) {
+            return Decoded.invalid("it is damaged or cut short: " + e.getMessage());
+        }
+    }
+
+    private static Kind kind(String label) {
+        return Arrays.stream(Kind.values())
+                .filter(kind -> kind.label.equals(label))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("expected a kind of proof that this release knows"));
+    }
+
+    /**
+     * Checks any bytes offline. One part that fails refuses the whole file.
+     *
+     * @param trusted the group's chain from a source other than the file, such as {@code GroupConfig.chain()}. The genesis
+     *     alone is enough. A longer chain also shows which signers have been retired
+     * @return the proven statement, or the reason for the refusal
+     */
+    public static Decoded<Proven> verify(ByteString bytes, ConfigurationChain trusted) {
+        return decode(bytes).match(file -> ProofCheck.check(file, trusted, Ed25519.fastest()), Decoded::invalid);
+    }
+}

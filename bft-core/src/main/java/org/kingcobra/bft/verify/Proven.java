@@ -1,0 +1,60 @@
+package org.kingcobra.bft.verify;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/** The statement of a {@link ProofFile} that has passed all checks. */
+public sealed interface Proven {
+    /**
+     * Replicas that signed the same thing. Their word is as good as their keys were secret.
+     *
+     * @param configuration the newest known one in which they vote and are enough
+     * @param retired those of them that no longer vote in the newest known configuration. Such keys may have leaked since
+     */
+    record Signers(Configuration configuration, List<ClientId> keys, List<ClientId> retired) {
+        public Signers {
+            keys = List.copyOf(keys);
+            retired = List.copyOf(retired);
+        }
+    }
+
+    /**
+     * A quorum has signed that the group executed a request in one batch, with this reply.
+     *
+     * @param request for a typed service its tag is {@code NamedRequest.TAG}, and {@code NamedRequest.decode} reads it
+     * @param isQuery whether the request was a read, which changed nothing
+     * @param history the history of the group that holds the batch
+     */
+    record Answered(
+            OperationId operation,
+            RequestedOperation request,
+            boolean isQuery,
+            Reply reply,
+            long sequence,
+            Digest history,
+            Signers signers)
+            implements Proven {}
+
+    /** Replicas have signed what no correct replica signs. */
+    record Faults(List<Culprit> culprits) implements Proven {
+        public Faults {
+            culprits = List.copyOf(culprits);
+        }
+    }
+
+    /**
+     * One fault of one key.
+     *
+     * @param seat the key's replica id when it signed
+     * @param sequence the batch that it signed about
+     * @param witnesses the replicas that contradict a reply; empty where the key's own signatures are the whole proof
+     */
+    record Culprit(ClientId key, int seat, ReplicaFault.Kind kind, long sequence, Optional<Signers> witnesses) {}
+}

@@ -1,0 +1,232 @@
+package org.kingcobra.bft.verify;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.client.Replies.REPLICAS;
+import static org.kingcobra.bft.verify.SampleReceipts.ALICE;
+import static org.kingcobra.bft.verify.SampleReceipts.CHAIN;
+import static org.kingcobra.bft.verify.SampleReceipts.QUORUM;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.bft.verify.ProofFile.Kind;
+
+class ProofFileTest {
+    private static final SampleReceipts BATCH = SampleReceipts.batch(7, 3);
+    private static final Identity NEW = Identities.wellKnown("new replica");
+    private static final ConfigurationChain REPLACED = replacing(0, NEW);
+    private static final ByteString TRUTH = Replies.reply(ALICE.id(), 1, "truth");
+    private static final ByteString LIE = Replies.reply(ALICE.id(), 1, "lie");
+
+    private static ConfigurationChain replacing(int seat, Identity by) {
+        Configuration next = CHAIN.newest().with(seat, new Configuration.SeatHolder(by.id(), "", true));
+        ChainLink link = ChainLink.unsigned(next);
+        for (int voter = 1; voter < 4; voter++) {
+            link = link.endorsedBy(voter, REPLICAS.get(voter).sign(CHAIN.statement(next)));
+        }
+        return CHAIN.trusting(List.of(link));
+    }
+
+    private static Proven proven(ByteString file, ConfigurationChain trusted) {
+        return ProofFile.verify(file, trusted).match(proven -> proven, reason -> {
+            throw new AssertionError(reason);
+        });
+    }
+
+    private static Proven.Answered answered(ByteString file, ConfigurationChain trusted) {
+        return assertInstanceOf(Proven.Answered.class, proven(file, trusted));
+    }
+
+    private static void assertRefused(String expected, ByteString file, ConfigurationChain trusted) {
+        String reason = ProofFile.verify(file, trusted).match(proven -> "accepted", refusal -> refusal);
+        assertTrue(reason.contains(expected), reason);
+    }
+
+    private static void assertRefused(String expected, Kind kind, List<ByteString> parts) {
+        assertRefused(expected, ProofFile.of(kind, CHAIN, parts).encode(), CHAIN);
+    }
+
+    @Test
+    void aReceiptProvesRequestReplyAndBatch() {
+        assertEquals(
+                new Proven.Answered(
+                        new OperationId(ALICE.id(), 3),
+                        new RequestedOperation(2, ByteString.copyFromUtf8("ask 2")),
+                        false,
+                        Reply.done("answer 2"),
+                        7,
+                        CHAIN.groupId(),
+                        new Proven.Signers(
+                                CHAIN.newest(),
+                                QUORUM.stream().map(Identity::id).toList(),
+                                List.of())),
+                proven(BATCH.file(2, QUORUM), CHAIN));
+        assertEquals(
+                1, answered(SampleReceipts.batch(1, 1).file(0, QUORUM), CHAIN).sequence());
+    }
+
+    @Test
+    void aReceiptWithAnyByteChangedAddedOrCutOffIsRefused() {
+        ByteString file = ProofFile.of(
+                        Kind.RECEIPT, REPLACED, BATCH.parts(1, List.of(NEW, REPLICAS.get(1), REPLICAS.get(2))))
+                .encode();
+        assertEquals(1, answered(file, CHAIN).signers().configuration().number());
+        for (int at = 0; at < file.size(); at++) {
+            byte[] changed = file.toByteArray();
+            changed[at] ^= (byte) (1 << (at % Byte.SIZE));
+            assertEquals(
+                    Optional.empty(),
+                    ProofFile.verify(ByteString.copyFrom(changed), REPLACED).toOptional(),
+                    "byte " + at);
+            assertEquals(
+                    Optional.empty(),
+                    ProofFile.verify(file.substring(0, at), REPLACED).toOptional(),
+                    at + " bytes");
+        }
+        assertRefused("expected the end", file.concat(ByteString.copyFromUtf8("\0")), CHAIN);
+    }
+
+    @Test
+    void aReceiptNeedsAQuorumOfDifferentVoters() {
+        assertRefused("needs 3 signers, and has 2", BATCH.file(0, QUORUM.subList(0, 2)), CHAIN);
+        assertRefused("twice", BATCH.file(0, List.of(QUORUM.get(0), QUORUM.get(1), QUORUM.get(0))), CHAIN);
+        assertRefused("not the voters", BATCH.file(0, List.of(QUORUM.get(0), QUORUM.get(1), ALICE)), CHAIN);
+        assertRefused("not the voters", BATCH.file(0, List.of(QUORUM.get(0), QUORUM.get(1), NEW)), REPLACED);
+    }
+
+    @Test
+    void theSignersOfAReceiptMustAgreeOnOneRealBatch() {
+        List<ByteString> parts = new ArrayList<>(BATCH.parts(0, QUORUM));
+        Attestation forked = BATCH.attestation().toBuilder()
+                .setChainHead(Digest.ZERO.bytes())
+                .build();
+        parts.set(4, BATCH.receipt(QUORUM.get(2), 0, forked).encode());
+        assertRefused("disagree", Kind.RECEIPT, parts);
+        assertRefused("no batch", SampleReceipts.batch(0, 1).file(0, QUORUM), CHAIN);
+    }
+
+    @Test
+    void aClientCannotShowAnotherRequestUnderTheSameNumber() {
+        List<ByteString> parts = new ArrayList<>(BATCH.parts(0, QUORUM));
+        parts.set(0, SampleReceipts.envelope(1, "another question"));
+        assertRefused("not the one that the replicas executed", Kind.RECEIPT, parts);
+    }
+
+    @Test
+    void anOldReceiptStaysValidAndNamesRetiredKeys() {
+        assertEquals(
+                List.of(QUORUM.get(0).id()),
+                answered(BATCH.file(0, QUORUM), REPLACED).signers().retired());
+    }
+
+    @Test
+    void aFileOfAnotherGroupOrChainIsRefused() {
+        assertRefused("belongs to group", BATCH.file(0, QUORUM), ConfigurationChain.of(ServiceHarness.genesis()));
+        ByteString rival = ProofFile.of(Kind.RECEIPT, replacing(3, NEW), BATCH.parts(0, QUORUM))
+                .encode();
+        assertRefused("configuration 1 is not the group's", rival, REPLACED);
+    }
+
+    @Test
+    void claimedLengthsAndNestingAreRefusedAtOnce() {
+        ByteString file = BATCH.file(0, QUORUM);
+        ByteString beforeChain = file.substring(0, 61);
+        assertRefused("expected at most 1024", beforeChain.concat(ByteString.fromHex("9a7fffffff")), CHAIN);
+        assertRefused("expected 2147483647 more bytes", beforeChain.concat(ByteString.fromHex("815a7fffffff")), CHAIN);
+        assertRefused("expected at most", beforeChain.concat(ByteString.fromHex("815bffffffffffffffff")), CHAIN);
+        assertRefused("expected bytes", beforeChain.concat(ByteString.fromHex("81".repeat(100_000))), CHAIN);
+        assertRefused("expected an array", beforeChain.concat(ByteString.fromHex("9fff")), CHAIN);
+        assertRefused("shortest form", beforeChain.concat(ByteString.fromHex("9800")), CHAIN);
+        assertRefused("does not begin as", ByteString.copyFromUtf8("replicas: 4"), CHAIN);
+        assertRefused("another version", file.substring(0, 18).concat(ByteString.copyFromUtf8("2")), CHAIN);
+    }
+
+    private static List<ByteString> replies(SignedReply... replies) {
+        return Stream.of(replies).map(SignedReply::toByteString).toList();
+    }
+
+    private static Proven.Culprit culprit(Kind kind, List<ByteString> parts) {
+        return assertInstanceOf(
+                        Proven.Faults.class,
+                        proven(ProofFile.of(kind, CHAIN, parts).encode(), CHAIN))
+                .culprits()
+                .get(0);
+    }
+
+    @Test
+    void aReplyIsFalseOnlyIfEnoughOthersContradictItInItsBatch() {
+        SignedReply accused = Replies.signed(3, 9, LIE);
+        SignedReply first = Replies.signed(0, 9, TRUTH);
+        Proven.Culprit culprit = culprit(Kind.FAULTY_REPLY, replies(accused, first, Replies.signed(1, 9, TRUTH)));
+        assertEquals(
+                List.of(REPLICAS.get(3).id(), ReplicaFault.Kind.CONTRADICTS_ITS_BATCH, 9L),
+                List.of(culprit.key(), culprit.kind(), culprit.sequence()));
+
+        assertRefused("well-formed", Kind.FAULTY_REPLY, replies(accused));
+        assertRefused("needs 2 signers", Kind.FAULTY_REPLY, replies(accused, first));
+        assertRefused("twice", Kind.FAULTY_REPLY, replies(accused, first, first));
+        assertRefused("same batch", Kind.FAULTY_REPLY, replies(accused, first, Replies.signed(1, 8, TRUTH)));
+        assertRefused("each other", Kind.FAULTY_REPLY, replies(accused, first, Replies.signed(1, 9, LIE)));
+        assertRefused("no replica", Kind.FAULTY_REPLY, replies(accused, first, Replies.forged(1, 9, TRUTH)));
+        assertRefused(
+                "no replica",
+                Kind.FAULTY_REPLY,
+                replies(Replies.forged(3, 9, LIE), first, Replies.signed(1, 9, TRUTH)));
+        assertRefused(
+                "no fault",
+                Kind.FAULTY_REPLY,
+                replies(Replies.signed(3, 9, TRUTH), first, Replies.signed(1, 9, TRUTH)));
+        assertRefused(
+                "same batch",
+                Kind.FAULTY_REPLY,
+                replies(Replies.signed(3, 0, LIE), Replies.signed(0, 0, TRUTH), Replies.signed(1, 0, TRUTH)));
+    }
+
+    @Test
+    void aMalformedReplyConvictsAlone() {
+        SignedReply nonsense = Replies.signed(2, 9, ByteString.copyFromUtf8("no answer"));
+        assertEquals(
+                new Proven.Culprit(REPLICAS.get(2).id(), 2, ReplicaFault.Kind.SIGNED_NONSENSE, 9, Optional.empty()),
+                culprit(Kind.FAULTY_REPLY, replies(nonsense)));
+    }
+
+    @Test
+    void twoVotesConvictOnlyIfTheyDiffer() {
+        Membership members = Membership.first(CHAIN, Ed25519.fastest());
+        Vote one = members.sign(1, REPLICAS.get(1), SignedKind.WRITE, members.slot(0, 5), Digest.ZERO);
+        Vote other = members.sign(1, REPLICAS.get(1), SignedKind.WRITE, members.slot(0, 5), SampleReceipts.HEAD);
+        ByteString twice = MessageCodec.encode(new Evidence.Equivocation(one, other));
+        assertEquals(
+                new Proven.Culprit(REPLICAS.get(1).id(), 1, ReplicaFault.Kind.VOTED_TWICE, 5, Optional.empty()),
+                culprit(Kind.FAULTY_VOTES, List.of(twice)));
+        assertRefused(
+                "break no rule",
+                Kind.FAULTY_VOTES,
+                List.of(twice, MessageCodec.encode(new Evidence.Equivocation(one, one))));
+    }
+}
