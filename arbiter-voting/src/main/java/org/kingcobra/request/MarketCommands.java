@@ -21,9 +21,15 @@ public final class MarketCommands {
     private MarketCommands() {}
 
     /** Defines a type. With a schema, it takes only offers and orders that name the same schema. */
-    public record DefineType(TypeId type, String name, Optional<Digest> schema) implements Command<Done> {
+    public record DefineType(TypeId type, String name, Optional<Digest> schema, TypeTerms terms)
+            implements Command<Done> {
         public DefineType {
             MarketArguments.name("type", name);
+        }
+
+        /** With {@link TypeTerms#NONE}. */
+        public DefineType(TypeId type, String name, Optional<Digest> schema) {
+            this(type, name, schema, TypeTerms.NONE);
         }
     }
 

@@ -20,6 +20,9 @@ public final class MarketLimits {
     /** The longest time frame, and that of a service offered without one: money is never held for ever. */
     public static final long TIME_FRAME_MICROS_MAX = 7 * DAY_MICROS;
 
+    /** A price stays in escrow this long after its dispute window, for the case. The ledger then refunds it. */
+    public static final long CASE_MICROS_MAX = 14 * DAY_MICROS;
+
     /** What nobody has used for so long lapses: types, offers, topics, subscriptions, queues; and suggestions that nobody decides. */
     public static final long IDLE_MICROS = 30 * DAY_MICROS;
     /** Where all places are taken, one that was used within this time yields only to a client with more at stake. */

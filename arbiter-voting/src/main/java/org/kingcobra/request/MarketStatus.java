@@ -5,8 +5,10 @@ package org.kingcobra.request;
  * request is refused before all of these.
  */
 public enum MarketStatus {
-    /** A verdict took the market from this client. */
+    /** The client is under a sentence of the court, so it may neither sell nor sign a joint transaction. */
     SERVICE_REFUSED,
+    /** In a group with a court, only members with a full bond may offer. */
+    NOT_A_MEMBER,
     /** The group has not agreed on a time yet, and the command starts a deadline. */
     AGREED_TIME_UNKNOWN,
 
@@ -21,11 +23,15 @@ public enum MarketStatus {
     REQUEST_ID_AHEAD_OF_TIME,
     TYPE_UNKNOWN,
     TYPE_ALREADY_DEFINED,
+    /** The type has a dispute window, but the group has no court. */
+    NO_COURT,
     /** The offer or order names another schema than the type has, or only one of the two has a schema. */
     SCHEMA_MISMATCH,
+    /** The offer is above the highest price that the type allows. */
+    PRICE_ABOVE_THE_LIMIT,
     /** The provider named, or anybody if none was, does not offer this type. */
     NOT_OFFERED,
-    /** The provider's service is refused by a verdict. */
+    /** The provider is under a sentence, is leaving, or has no full bond. */
     PROVIDER_OUT_OF_SERVICE,
     BUYER_IS_THE_PROVIDER,
     /** The buyer pays another price than the provider's quote. */

@@ -15,7 +15,8 @@ import org.kingcobra.mac.LedgerStatus;
 
 /**
  * The price of a request, in escrow while the request is open. The ledger's deadline is the request's, so that the money comes
- * back whichever of the two notices first. What is free has no escrow.
+ * back whichever of the two notices first. What is free has no escrow. If the type has a dispute window, the escrow
+ * outlasts the window and a case.
  */
 final class Payments {
     private static final int NAME_BYTES = ClientId.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES;
@@ -53,7 +54,11 @@ final class Payments {
         }
         call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
         if (!coins.isEmpty()) {
-            LedgerStatus held = ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros());
+            long disputeMicros = terms.typeTerms().isDisputable()
+                    ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX
+                    : 0;
+            LedgerStatus held = ledger.hold(
+                    escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros() + disputeMicros);
             call.require(held.isDone(), MarketStatus.PAYMENT_NOT_HELD, held.name());
         }
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
@@ -24,10 +25,10 @@ import org.kingcobra.request.MarketCommands.WithdrawOffer;
 final class Registry {
     private record OfferKey(TypeId type, ClientId provider) {}
 
-    /** An offer with the type that it meant. It is void while the type's number has another name or schema. */
-    private record StoredOffer(ServiceOffer offer, String typeName, Optional<Digest> schema) {
+    /** An offer with the type that it meant. It is void while the type's number has another name, schema or terms. */
+    private record StoredOffer(ServiceOffer offer, String typeName, Optional<Digest> schema, TypeTerms terms) {
         boolean isOf(RequestType type) {
-            return typeName.equals(type.name()) && schema.equals(type.schema());
+            return typeName.equals(type.name()) && schema.equals(type.schema()) && terms.equals(type.terms());
         }
     }
 
@@ -60,7 +61,12 @@ final class Registry {
 
     private void define(DefineType command, Invocation call) {
         call.require(!types.contains(command.type()), MarketStatus.TYPE_ALREADY_DEFINED);
-        RequestType type = new RequestType(command.name(), call.client(), command.schema());
+        call.require(
+                !command.terms().isDisputable()
+                        || call.context().findService(MarketCourt.class).isPresent(),
+                MarketStatus.NO_COURT,
+                "mount the court, or define the type without a dispute window");
+        RequestType type = new RequestType(command.name(), call.client(), command.schema(), command.terms());
         types.open(command.type(), type, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
     }
 
@@ -72,7 +78,16 @@ final class Registry {
     }
 
     private void register(RegisterOffer command, Invocation call) {
+        call.require(call.standing(call.client()) != Standing.SUSPENDED, MarketStatus.SERVICE_REFUSED);
+        call.require(
+                call.standing(call.client()) == Standing.GOOD,
+                MarketStatus.NOT_A_MEMBER,
+                "join the court with a bond before you sell");
         RequestType type = requireType(command.type(), command.schema());
+        call.require(
+                command.price() <= type.terms().priceMax(),
+                MarketStatus.PRICE_ABOVE_THE_LIMIT,
+                "expected at most " + type.terms().priceMax());
         ServiceOffer offer = new ServiceOffer(
                 command.type(),
                 call.client(),
@@ -82,7 +97,7 @@ final class Registry {
                 call.ordered().sequence(),
                 envelopes.digest(call.ordered().origin()));
         OfferKey key = new OfferKey(command.type(), call.client());
-        StoredOffer stored = new StoredOffer(offer, type.name(), type.schema());
+        StoredOffer stored = new StoredOffer(offer, type.name(), type.schema(), type.terms());
         if (offers.contains(key)) {
             offers.replace(key, stored);
         } else {

@@ -1,11 +1,13 @@
 package org.kingcobra.request;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -15,6 +17,7 @@ import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.EscrowRefunded;
 import org.kingcobra.mac.EscrowReleased;
 import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.Ledger;
 
 /**
  * The market, as a typed service above the ledger. It handles the {@link MarketCommands}, and refuses with a
@@ -63,7 +66,7 @@ public final class RequestService {
     /** A joint transaction is a trade, so a refused client may neither send nor sign one. */
     private void admit(JointTransaction trade, Invocation call) {
         Stream.concat(Stream.of(call.client()), trade.signers().stream())
-                .filter(this::isRefused)
+                .filter(party -> isRefused(party) || call.standing(party) == Standing.SUSPENDED)
                 .findFirst()
                 .ifPresent(party -> {
                     throw new RefusedException(MarketStatus.SERVICE_REFUSED, party + " may not trade");
@@ -111,6 +114,21 @@ public final class RequestService {
         return book.get(id);
     }
 
+    /**
+     * Ends the escrow of a reply whose type has a dispute window. The court calls this.
+     *
+     * @return whether the seller was paid. If the ledger cannot pay, or has refunded at its own deadline, the buyer keeps the price
+     */
+    public static boolean settle(RequestId id, boolean toSeller, Invocation call) {
+        Ledger ledger = call.service(Ledger.class);
+        boolean isPaid =
+                toSeller && ledger.release(Payments.escrow(id), call.ordered()).isDone();
+        if (!isPaid) {
+            var unusedIfClosed = ledger.refund(Payments.escrow(id));
+        }
+        return isPaid;
+    }
+
     /** Where the price of a request is while it is open, if it is not free. */
     public static EscrowId escrow(RequestId id) {
         return Payments.escrow(id);
@@ -129,4 +147,11 @@ public final class RequestService {
 
     /** The reply was accepted and paid, in the same command. */
     public record RequestReplied(RequestId request, ClientId provider, long priceCharged) implements DomainEvent {}
+
+    /**
+     * A request has ended in any way.
+     *
+     * @param body what was asked for, which the closed request no longer holds
+     */
+    public record RequestEnded(ServiceRequest request, ByteString body) implements DomainEvent {}
 }

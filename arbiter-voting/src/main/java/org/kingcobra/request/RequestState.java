@@ -4,7 +4,7 @@ package org.kingcobra.request;
 public enum RequestState {
     /** Published; the price is held in escrow. */
     OPEN,
-    /** The provider's reply was accepted; the provider has the price. */
+    /** The provider's reply was accepted; the provider has the price, or gets it after the dispute window. */
     REPLIED,
     /** Nobody replied in time; the buyer has the price back. */
     EXPIRED,

@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param schema the digest of the schema of its orders and goods; empty if they are free-form bytes
  */
-public record RequestType(String name, ClientId definer, Optional<Digest> schema) {
+public record RequestType(String name, ClientId definer, Optional<Digest> schema, TypeTerms terms) {
     public RequestType {
         MarketArguments.name("type", name);
     }

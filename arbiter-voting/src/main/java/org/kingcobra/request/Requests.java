@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
@@ -17,12 +19,13 @@ import org.kingcobra.request.MarketCommands.LookUpRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.MarketEvents.RequestOpened;
+import org.kingcobra.request.RequestService.RequestEnded;
 import org.kingcobra.request.RequestService.RequestExpired;
 import org.kingcobra.request.RequestService.RequestReplied;
 
 /**
  * Service requests from publication to their one end (M-REQ-07). Money moves in the same command: the price of an open
- * request is held, that of a replied one is paid, and any other is refunded.
+ * request is held, that of a replied one is paid or left to the court, and any other is refunded.
  */
 final class Requests {
     private static final long MICROS_PER_MILLI = 1_000;
@@ -32,8 +35,12 @@ final class Requests {
 
     private record RequestDeadline(RequestId request) {}
 
-    /** An offer, and how many requests its provider has open. */
-    private record Candidate(int openRequests, ServiceOffer offer) {}
+    /** An offer, with its provider's quality of service and load. */
+    private record Candidate(int qosMillionths, int openRequests, ServiceOffer offer) {
+        Rational preference() {
+            return Rational.of(qosMillionths, 1L + openRequests);
+        }
+    }
 
     private final Definition service;
     private final RequestBook book;
@@ -73,7 +80,9 @@ final class Requests {
                 offer.price(),
                 call.nowMicros(),
                 Math.addExact(call.nowMicros(), frameMicros),
-                content);
+                content,
+                call.nextId(),
+                registry.requireType(order.type(), order.schema()).terms());
         ServiceRequest request = new ServiceRequest(id, terms, order.body(), Settlement.OPEN, Grievances.NONE);
         Optional<RequestId> displaced = book.open(request, call.afterMicros(frameMicros, new RequestDeadline(id)));
         Payments.hold(call, id, terms, order.coins());
@@ -101,9 +110,9 @@ final class Requests {
         registry.requireType(order.type(), order.schema());
         ServiceOffer offer = order.provider()
                 .map(provider -> registry.offer(order.type(), provider))
-                .orElseGet(() -> route(order, call.client()))
+                .orElseGet(() -> route(order, call))
                 .orElseThrow(() -> new RefusedException(MarketStatus.NOT_OFFERED));
-        call.require(!isRefused.test(offer.provider()), MarketStatus.PROVIDER_OUT_OF_SERVICE);
+        call.require(maySell(offer.provider(), call), MarketStatus.PROVIDER_OUT_OF_SERVICE);
         call.require(!offer.provider().equals(call.client()), MarketStatus.BUYER_IS_THE_PROVIDER);
         call.require(order.price() == offer.price(), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
         call.require(
@@ -112,26 +121,35 @@ final class Requests {
         return offer;
     }
 
-    /** Among the providers that may serve this buyer at this price: the one with the fewest open requests, then the senior. */
-    private Optional<ServiceOffer> route(PurchaseOrder order, ClientId buyer) {
+    /** Among the providers that may serve this buyer at this price: the best QoS per open request, then the senior. */
+    private Optional<ServiceOffer> route(PurchaseOrder order, Invocation call) {
+        MarketCourt court = call.context().findService(MarketCourt.class).orElse(seller -> 1);
         List<ServiceOffer> atThisPrice = registry.offersOf(order.type())
                 .filter(offer -> offer.price() == order.price())
                 .toList();
         service.spend((long) CANDIDATE_STEPS * atThisPrice.size());
         return atThisPrice.stream()
-                .filter(offer -> !offer.provider().equals(buyer) && !isRefused.test(offer.provider()))
-                .map(offer -> new Candidate(book.countOpenAt(offer.provider()), offer))
-                .min(Comparator.comparingInt(Candidate::openRequests)
+                .filter(offer -> !offer.provider().equals(call.client()) && maySell(offer.provider(), call))
+                .map(offer ->
+                        new Candidate(court.qosMillionths(offer.provider()), book.countOpenAt(offer.provider()), offer))
+                .min(Comparator.comparing(Candidate::preference, Comparator.reverseOrder())
                         .thenComparingLong(candidate -> candidate.offer.sinceSequence())
                         .thenComparing(candidate -> candidate.offer.provider()))
                 .map(Candidate::offer);
     }
 
+    private boolean maySell(ClientId provider, Invocation call) {
+        return call.standing(provider) == Standing.GOOD && !isRefused.test(provider);
+    }
+
     private ServiceRequest reply(ReplyToRequest reply, Invocation call) {
+        call.require(call.standing(call.client()) != Standing.SUSPENDED, MarketStatus.SERVICE_REFUSED);
         ServiceRequest request = awaitingReply(reply.request(), call);
         call.require(reply.charge() <= request.terms().price(), MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED);
         call.require(reply.charge() >= request.terms().price(), MarketStatus.CHARGE_BELOW_THE_PRICE_AGREED);
-        Payments.release(call, request);
+        if (!request.terms().typeTerms().isDisputable()) {
+            Payments.release(call, request);
+        }
         call.emit(new RequestReplied(request.id(), request.provider(), reply.charge()));
         return close(request, Settlement.replied(reply.charge(), call.nowMicros(), reply.goods()), call);
     }
@@ -174,6 +192,7 @@ final class Requests {
 
     private ServiceRequest close(ServiceRequest request, Settlement end, Invocation call) {
         ServiceRequest closed = book.close(request.id(), end, call);
+        call.emit(new RequestEnded(closed, request.body()));
         call.publish(MarketEvents.subject(request.buyer()), new RequestClosed(closed));
         return closed;
     }

@@ -17,6 +17,18 @@ public interface Context {
      */
     <S> S service(Class<S> type);
 
+    /** As {@link #service}, for a service that the group may lack. */
+    default <S> Optional<S> findService(Class<S> type) {
+        return Optional.empty();
+    }
+
+    /** The standing of a key with the {@link StandingRegistry}; {@link Standing#GOOD} in a group that has none. */
+    default Standing standing(ClientId key) {
+        return findService(StandingRegistry.class)
+                .map(registry -> registry.standing(key))
+                .orElse(Standing.GOOD);
+    }
+
     /**
      * What a client has at stake, in the unit of the first service below the caller that is a {@link StakeRegistry}; 0 if none is. Where
      * room is short, it goes to clients with most at stake: keys cost nothing.
@@ -78,6 +90,11 @@ public interface Context {
 
     /** Something that happened in one service and that services mounted above may act on within the same command. */
     interface DomainEvent {}
+
+    /** Implemented by the typed service that keeps members and sentences. See {@link Context#standing}. */
+    interface StandingRegistry {
+        Standing standing(ClientId key);
+    }
 
     /** Implemented by a service that knows what clients would lose, such as their money. See {@link Context#stake}. */
     interface StakeRegistry {

@@ -86,7 +86,7 @@ public final class Ledger implements Service, StakeRegistry {
         ChangeMaker change = new ChangeMaker(state, reaper);
         fines = new Fines(state, change);
         queries = new QueryDesk(state, escrows, rootProofs);
-        ServicePayments payments = new ServicePayments(state, escrowDesk, change);
+        ServicePayments payments = new ServicePayments(state, escrowDesk, change, reaper);
 
         service.command(Mint.class, balancing(new Minting(state)::mint));
         service.command(Retire.class, balancing(reaper::retire));
@@ -96,6 +96,8 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(Money.Refund.class, balancing(escrowDesk::refund));
         service.command(Money.Pay.class, balancing(payments::pay));
         service.command(Money.PayCoins.class, balancing(payments::pay));
+        service.command(Money.Payout.class, balancing(payments::payOut));
+        service.command(Money.Burn.class, balancing(payments::burn));
         service.command(Money.Hold.class, balancing(payments::hold));
         service.command(Money.HoldCoins.class, balancing(payments::hold));
         service.command(Redeem.class, balancing(new SlipDesk(state, rule, escrows, Ed25519.fastest())::redeem));

@@ -1,10 +1,12 @@
 package org.kingcobra.mac;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Invocation;
 
 /**
@@ -19,6 +21,8 @@ import org.kingcobra.bft.service.Invocation;
  * A client that sends a payment or a hold itself gets {@link LedgerStatus#ONLY_FOR_SERVICES}. See docs/how-to/pay-with-coins.md.
  */
 public final class Money {
+    private static final ByteString ACCOUNT_DOMAIN = ByteString.copyFromUtf8("kingcobra service account 1");
+
     private Money() {}
 
     /**
@@ -38,6 +42,24 @@ public final class Money {
 
     /** As {@link Hold}, with 1 to 4,096 named coins. */
     public record HoldCoins(ClientId payee, List<CoinId> coins, Duration timeout) implements Command<Held> {}
+
+    /**
+     * The account of the service with this tag. Nobody has its private key, so only that service's {@link Payout} and
+     * {@link Burn} take coins out of it. A service fills it with {@link Pay}.
+     */
+    public static ClientId account(int serviceTag) {
+        return new ClientId(Digest.hasher()
+                .addSized(ACCOUNT_DOMAIN)
+                .add(serviceTag)
+                .digest()
+                .bytes());
+    }
+
+    /** As {@link Pay}, out of the calling service's own {@link #account}. */
+    public record Payout(ClientId payee, long amount) implements Command<Done> {}
+
+    /** Retires exactly an amount out of the calling service's own {@link #account}. */
+    public record Burn(long amount) implements Command<Done> {}
 
     /** An open escrow, and the value that its payee gets on release. */
     public record Held(EscrowId escrow, long value) {}

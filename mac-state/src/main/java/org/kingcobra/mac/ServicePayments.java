@@ -4,6 +4,7 @@ import com.google.common.math.LongMath;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
@@ -16,8 +17,10 @@ final class ServicePayments {
     private final LedgerState state;
     private final EscrowDesk escrowDesk;
     private final ChangeMaker selection;
+    private final Reaper reaper;
 
-    ServicePayments(LedgerState state, EscrowDesk escrowDesk, ChangeMaker selection) {
+    ServicePayments(LedgerState state, EscrowDesk escrowDesk, ChangeMaker selection, Reaper reaper) {
+        this.reaper = reaper;
         this.state = state;
         this.escrowDesk = escrowDesk;
         this.selection = selection;
@@ -28,7 +31,7 @@ final class ServicePayments {
         if (pay.amount() == 0) {
             return List.of();
         }
-        List<Long> coins = choose(pay.payee(), pay.amount(), call);
+        List<Long> coins = choose(payer(call), pay.payee(), pay.amount(), call);
         escrowDesk
                 .pay(payer(call), pay.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
@@ -44,9 +47,28 @@ final class ServicePayments {
         return state.value(coins);
     }
 
+    Done payOut(Money.Payout payout, Invocation call) {
+        int account = account(call);
+        List<Long> coins = choose(account, payout.payee(), payout.amount(), call);
+        escrowDesk
+                .pay(account, payout.payee(), coins, call.ordered(), HopKind.PAID)
+                .orRefuse();
+        return Done.DONE;
+    }
+
+    Done burn(Money.Burn burn, Invocation call) {
+        int account = account(call);
+        selection
+                .exactly(account, burn.amount(), /* toNewcomer= */ false, stamp(call))
+                .forEach(coin -> reaper.retire(coin.intValue()));
+        state.books.debit(account, burn.amount());
+        state.books.retire(burn.amount());
+        return Done.DONE;
+    }
+
     Money.Held hold(Money.Hold hold, Invocation call) {
         requireService(call);
-        return hold(hold.payee(), choose(hold.payee(), hold.amount(), call), hold.timeout(), call);
+        return hold(hold.payee(), choose(payer(call), hold.payee(), hold.amount(), call), hold.timeout(), call);
     }
 
     Money.Held hold(Money.HoldCoins hold, Invocation call) {
@@ -71,9 +93,17 @@ final class ServicePayments {
                 "expected a call from a service's handler: a client pays through MacClient");
     }
 
-    private List<Long> choose(ClientId payee, long amount, Invocation call) {
-        Stamp stamp = new Stamp(call.ordered().sequence(), call.ordered().index());
-        return selection.exactly(payer(call), amount, state.participants.number(payee) == 0, stamp);
+    private List<Long> choose(int payer, ClientId payee, long amount, Invocation call) {
+        return selection.exactly(payer, amount, state.participants.number(payee) == 0, stamp(call));
+    }
+
+    private static Stamp stamp(Invocation call) {
+        return new Stamp(call.ordered().sequence(), call.ordered().index());
+    }
+
+    private int account(Invocation call) {
+        requireService(call);
+        return state.participants.number(Money.account(call.caller().orElseThrow()));
     }
 
     private int payer(Invocation call) {

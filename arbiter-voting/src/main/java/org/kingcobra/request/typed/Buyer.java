@@ -29,6 +29,7 @@ import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.internal.Poller;
 
 /** Chooses an offer and coins, places an order, and waits for its end. */
 final class Buyer {
@@ -50,8 +51,8 @@ final class Buyer {
         this.poller = poller;
     }
 
-    <O, G> CompletableFuture<Answer<G>> buy(RequestSchema<O, G> schema, O order, long priceMax) {
-        ByteString body = schema.encode(schema.orders(), order);
+    <G> CompletableFuture<Answer<TypedMarket.Purchase<G>>> buy(
+            RequestSchema<?, G> schema, ByteString body, long priceMax) {
         CompletableFuture<Answer<ServiceOffer>> cheapest = then(
                 market.offers(schema.type()),
                 offers -> offers.stream()
@@ -61,9 +62,9 @@ final class Buyer {
                         .map(offer -> CompletableFuture.completedFuture(Answer.done(offer)))
                         .orElseGet(() ->
                                 refused(MarketStatus.NOT_OFFERED, "nobody else offers it for at most " + priceMax)));
-        return then(
-                then(cheapest, offer -> orderAndWait(new Order(schema, offer.price(), body))),
-                closed -> goodsOf(closed, schema.goods()));
+        return then(cheapest, offer -> orderAndWait(new Order(schema, offer.price(), body)))
+                .thenApply(ended ->
+                        ended.map(closed -> new TypedMarket.Purchase<>(closed, goodsOf(closed, schema.goods()))));
     }
 
     private record Order(RequestSchema<?, ?> schema, long price, ByteString body) {}
@@ -138,7 +139,7 @@ final class Buyer {
         }
     }
 
-    /** The market chooses the least busy of the sellers at this price. */
+    /** The market chooses among the sellers at this price, by their quality of service and their load. */
     private CompletableFuture<Answer<ServiceRequest>> send(Order order, List<CoinId> coins, Set<MessageId> sent) {
         MessageId id = ids.next();
         sent.add(id);
@@ -147,17 +148,19 @@ final class Buyer {
                 id, type.type(), Optional.empty(), order.price(), coins, 0, order.body(), type.schema()));
     }
 
-    private static <G> CompletableFuture<Answer<G>> goodsOf(ServiceRequest closed, RecordCodec<G> codec) {
+    private static <G> Answer<G> goodsOf(ServiceRequest closed, RecordCodec<G> codec) {
         ByteString reply = closed.settlement().reply();
         if (closed.state() == RequestState.DECLINED) {
-            return refused(TypedMarket.Refusal.DECLINED, reply.toStringUtf8());
+            return Answer.refused(Statuses.of(TypedMarket.Refusal.DECLINED), reply.toStringUtf8());
         } else if (closed.state() == RequestState.EXPIRED) {
-            return refused(MarketStatus.DEADLINE_PASSED, closed.id() + " got no reply, and was refunded");
+            return Answer.refused(
+                    Statuses.of(MarketStatus.DEADLINE_PASSED), closed.id() + " got no reply, and was refunded");
         }
         try {
-            return CompletableFuture.completedFuture(Answer.done(codec.decodeRequest(reply, RecordCodec.NEWEST)));
+            return Answer.done(codec.decodeRequest(reply, RecordCodec.NEWEST));
         } catch (MalformedStateException e) {
-            return refused(TypedMarket.Refusal.MALFORMED_GOODS, closed.id() + ": " + e.getMessage());
+            return Answer.refused(
+                    Statuses.of(TypedMarket.Refusal.MALFORMED_GOODS), closed.id() + ": " + e.getMessage());
         }
     }
 

@@ -17,6 +17,7 @@ import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

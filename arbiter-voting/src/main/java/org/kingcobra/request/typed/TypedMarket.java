@@ -1,5 +1,6 @@
 package org.kingcobra.request.typed;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -9,10 +10,15 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Statuses;
+import org.kingcobra.court.client.Litigant;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.LookUpType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.TypeTerms;
+import org.kingcobra.request.internal.Poller;
 
 /**
  * One participant's trade in request types that have a {@link RequestSchema}. Each method returns at once, and its future
@@ -26,7 +32,6 @@ import org.kingcobra.request.MarketStatus;
  * }</pre>
  */
 public final class TypedMarket {
-    private static final long POLL_SECONDS = 2;
 
     /** The reasons beside a {@link MarketStatus} for which {@link #buy} has no goods. */
     public enum Refusal {
@@ -34,28 +39,30 @@ public final class TypedMarket {
         NO_EXACT_COINS,
         /** The seller has declined, and the explanation has its reason. The buyer has the price back. */
         DECLINED,
-        /** The seller was paid for bytes that do not follow the schema. The buyer may report the request. */
+        /** The seller was paid for bytes that do not follow the schema. The buyer may dispute that. */
         MALFORMED_GOODS
     }
 
     private final Client client;
+    private final Executor pollTimer;
     private final Poller poller;
     private final Buyer buyer;
 
-    /** Buyers and sellers act on events. In case one is lost, they also poll every {@value #POLL_SECONDS} seconds. */
+    /** Buyers and sellers act on events. In case one is lost, they also poll every two seconds. */
     public TypedMarket(Client client) {
-        this(client, CompletableFuture.delayedExecutor(POLL_SECONDS, TimeUnit.SECONDS));
+        this(client, CompletableFuture.delayedExecutor(Poller.PAUSE_SECONDS, TimeUnit.SECONDS));
     }
 
     /** @param pollTimer runs each task after the pause between two polls */
     public TypedMarket(Client client, Executor pollTimer) {
         this.client = client;
+        this.pollTimer = pollTimer;
         poller = new Poller(pollTimer);
         buyer = new Buyer(client, poller);
     }
 
     /**
-     * Registers a type with its schema. A type that has this name and schema already counts as done, so every seller may call
+     * Registers a type with its schema. A type that has this name, schema and terms already counts as done, so every seller may call
      * this at its start. Another definition under that number is refused as {@link MarketStatus#TYPE_ALREADY_DEFINED}.
      */
     public CompletableFuture<Answer<Done>> define(RequestSchema<?, ?> schema) {
@@ -69,7 +76,8 @@ public final class TypedMarket {
         return client.submit(new LookUpType(schema.type()))
                 .thenApply(answer -> answer.value()
                         .filter(type -> type.name().equals(schema.name())
-                                && type.schema().equals(schema.definition().schema()))
+                                && type.schema().equals(schema.definition().schema())
+                                && type.terms().equals(schema.definition().terms()))
                         .isPresent());
     }
 
@@ -80,11 +88,24 @@ public final class TypedMarket {
      * Any other exception is logged and declines it too. After a restart, or beside another instance with the same key, a
      * handler may get an order again. Only one reply is paid.
      *
+     * <p>In a group with a court the client must be a member. If the type has a dispute window, the subscription also
+     * defends the seller as {@link Litigant.Policy#DEFAULT} says.
+     *
      * @param price in the ledger's unit of value
      * @param timeFrame how long a reply may take, at most 7 days; zero stands for 7 days
      */
     public <O, G> CompletableFuture<Answer<Client.Subscription>> serve(
             RequestSchema<O, G> schema, long price, Duration timeFrame, Function<? super O, ? extends G> handler) {
+        return serve(schema, price, timeFrame, handler, Litigant.Policy.DEFAULT);
+    }
+
+    /** As {@link #serve(RequestSchema, long, Duration, Function)}, with other choices in disputes. */
+    public <O, G> CompletableFuture<Answer<Client.Subscription>> serve(
+            RequestSchema<O, G> schema,
+            long price,
+            Duration timeFrame,
+            Function<? super O, ? extends G> handler,
+            Litigant.Policy policy) {
         long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
         return client.submit(new RegisterOffer(
                         schema.type(),
@@ -92,8 +113,20 @@ public final class TypedMarket {
                         price,
                         micros,
                         schema.definition().schema()))
-                .thenApply(offered ->
-                        offered.map(done -> new Seller<>(new MarketClient(client), schema, handler).start(poller)));
+                .thenApply(offered -> offered.map(done -> defended(
+                        new Seller<>(new MarketClient(client), schema, handler).start(poller), schema, policy)));
+    }
+
+    private Client.Subscription defended(
+            Client.Subscription selling, RequestSchema<?, ?> schema, Litigant.Policy policy) {
+        if (!schema.definition().terms().isDisputable()) {
+            return selling;
+        }
+        Client.Subscription defence = Litigant.defend(client, schema.type(), policy, pollTimer);
+        return () -> {
+            selling.close();
+            defence.close();
+        };
     }
 
     /**
@@ -104,6 +137,33 @@ public final class TypedMarket {
      * @throws IllegalArgumentException if the order cannot be encoded, or is too large
      */
     public <O, G> CompletableFuture<Answer<G>> buy(RequestSchema<O, G> schema, O order, long priceMax) {
-        return buyer.buy(schema, order, priceMax);
+        return purchase(schema, order, priceMax)
+                .thenApply(bought -> bought.value()
+                        .map(Purchase::goods)
+                        .orElseGet(() -> Answer.refused(bought.status(), bought.explanation())));
     }
+
+    /**
+     * As {@link #buy}, with the request, which a {@link Litigant} can dispute. It refuses only if no request was placed. If
+     * the schema has terms, it first checks that the market's type has the same.
+     */
+    public <O, G> CompletableFuture<Answer<Purchase<G>>> purchase(RequestSchema<O, G> schema, O order, long priceMax) {
+        ByteString body = schema.encode(schema.orders(), order);
+        if (schema.definition().terms().equals(TypeTerms.NONE)) {
+            return buyer.buy(schema, body, priceMax);
+        }
+        return isDefined(schema)
+                .thenCompose(isSame -> isSame
+                        ? buyer.buy(schema, body, priceMax)
+                        : CompletableFuture.completedFuture(Answer.refused(
+                                Statuses.of(MarketStatus.SCHEMA_MISMATCH),
+                                "the market does not define " + schema.name() + " with these records and terms")));
+    }
+
+    /**
+     * A request that has ended.
+     *
+     * @param goods or the reason why there are none
+     */
+    public record Purchase<G>(ServiceRequest request, Answer<G> goods) {}
 }

@@ -16,6 +16,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
@@ -42,6 +43,11 @@ public final class Invocation {
      */
     public OptionalInt caller() {
         return context.caller();
+    }
+
+    /** The standing of a key with the group's court. A service refuses work to a key that is {@link Standing#SUSPENDED}. */
+    public Standing standing(ClientId key) {
+        return context.standing(key);
     }
 
     /** The group's agreed time. It is the same on every replica, and never goes back. */

@@ -2,6 +2,8 @@ package org.kingcobra.mac.exchange;
 
 /** Why the exchange refuses a command. Coins that cannot move are refused with the ledger's status. */
 public enum ExchangeStatus {
+    /** The client is under a sentence of the court. */
+    SUSPENDED,
     /** Ask the authority to list the stock. */
     ONLY_THE_AUTHORITY_LISTS,
     /** Choose another symbol. */

@@ -2,6 +2,7 @@ package org.kingcobra.mac.exchange;
 
 import com.google.common.collect.Streams;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
@@ -55,7 +56,9 @@ public final class StockExchange {
 
         Definition charged = service.guardedBy(call -> service.spend(COMMAND_STEPS));
         charged.action(ListStock.class, this::list);
-        charged.command(PlaceOrder.class, this::place);
+        charged.guardedBy(call ->
+                        call.require(call.standing(call.client()) != Standing.SUSPENDED, ExchangeStatus.SUSPENDED))
+                .command(PlaceOrder.class, this::place);
         charged.action(CancelOrder.class, (cancel, call) -> clearing.cancel(cancel.id(), call));
         service.query(StockOf.class, query -> stock(query.symbol()));
         service.query(

@@ -207,7 +207,17 @@ final class CommandContext {
 
         @Override
         public <S> S service(Class<S> type) {
-            return type.cast(MountedServices.implementationOf(enter(services.reachable(position, type))));
+            return findService(type)
+                    .orElseThrow(() -> new IllegalStateException(
+                            "no " + type.getSimpleName() + " is mounted below " + services.name(position)));
+        }
+
+        @Override
+        public <S> Optional<S> findService(Class<S> type) {
+            OptionalInt found = services.reachable(position, type);
+            return found.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(type.cast(MountedServices.implementationOf(enter(found.getAsInt()))));
         }
 
         @Override

@@ -286,13 +286,13 @@ final class MountedServices {
     }
 
     /** The position of the service of a class: one below this position, or any typed one. */
-    int reachable(int position, Class<?> type) {
+    OptionalInt reachable(int position, Class<?> type) {
         for (int i = 0; i < mounted.size(); i++) {
             if ((i < position || at(i) instanceof Dispatcher) && type.isInstance(implementationOf(at(i)))) {
-                return i;
+                return OptionalInt.of(i);
             }
         }
-        throw new IllegalStateException("no " + type.getSimpleName() + " is mounted below " + name(position));
+        return OptionalInt.empty();
     }
 
     /** The first service below a position that knows what clients have at stake. */

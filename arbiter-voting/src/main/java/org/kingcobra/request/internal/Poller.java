@@ -1,7 +1,8 @@
-package org.kingcobra.request.typed;
+package org.kingcobra.request.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
@@ -9,22 +10,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Repeats a query after a pause, because pushed events can be lost. */
-final class Poller {
+public final class Poller {
+    public static final int PAUSE_SECONDS = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(Poller.class);
 
     private final Executor timer;
 
-    Poller(Executor timer) {
+    /** Pauses {@value #PAUSE_SECONDS} seconds between two polls. */
+    public Poller() {
+        this(CompletableFuture.delayedExecutor(PAUSE_SECONDS, TimeUnit.SECONDS));
+    }
+
+    /** @param timer runs each task after the pause */
+    public Poller(Executor timer) {
         this.timer = timer;
     }
 
     /** Polls after each pause until the goal is complete. It fails the goal once the client has closed or the group has stopped. */
-    void until(CompletableFuture<?> goal, Supplier<CompletableFuture<?>> poll) {
+    public void until(CompletableFuture<?> goal, Supplier<CompletableFuture<?>> poll) {
         timer.execute(() -> now(goal, poll));
     }
 
     /** As {@link #until}, without the first pause. */
-    void now(CompletableFuture<?> goal, Supplier<CompletableFuture<?>> poll) {
+    public void now(CompletableFuture<?> goal, Supplier<CompletableFuture<?>> poll) {
         if (goal.isDone()) {
             return;
         }
@@ -36,7 +45,7 @@ final class Poller {
                         goal.completeExceptionally(cause);
                         return;
                     } else if (cause != null) {
-                        LOG.warn("A query of the market has failed, and will be repeated: {}", cause.toString());
+                        LOG.warn("A query has failed, and will be repeated: {}", cause.toString());
                     }
                     until(goal, poll);
                 });

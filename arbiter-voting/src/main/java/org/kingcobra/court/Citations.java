@@ -1,0 +1,51 @@
+package org.kingcobra.court;
+
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.court.CourtCommands.Cite;
+import org.kingcobra.court.CourtCommands.ListCitations;
+import org.kingcobra.court.CourtCommands.StoredCitation;
+
+/** Stores the members' ratings of each other. The court computes nothing from them: each reader chooses its own seeds. */
+final class Citations {
+    private record Edge(ClientId from, ClientId to) {}
+
+    private final Members members;
+    private final ServiceMap<Edge, StoredCitation> citations;
+
+    Citations(Definition service, Members members) {
+        this.members = members;
+        citations = service.map("citations", Edge.class, StoredCitation.class);
+        service.action(Cite.class, this::cite);
+        service.query(
+                ListCitations.class,
+                query -> query.after()
+                        .map(last -> citations.after(new Edge(last.from(), last.to())))
+                        .orElse(citations)
+                        .values()
+                        .limit(CourtLimits.LISTED_CITATIONS)
+                        .toList());
+        service.on(
+                Members.MembershipChanged.class,
+                (change, call) -> citations.withPrefix(change.key()).clear());
+    }
+
+    private void cite(Cite cite, Invocation call) {
+        Standing standing = members.standing(call.client());
+        call.require(standing != Standing.SUSPENDED, CourtStatus.SUSPENDED);
+        call.require(standing == Standing.GOOD, CourtStatus.NOT_A_MEMBER, "join with a bond before you cite");
+        call.require(!cite.key().equals(call.client()), CourtStatus.CITES_ITSELF);
+        Edge edge = new Edge(call.client(), cite.key());
+        citations.remove(edge);
+        if (cite.rating() != 0) {
+            call.require(
+                    citations.withPrefix(call.client()).size() < CourtLimits.CITATIONS_PER_MEMBER,
+                    CourtStatus.TOO_MANY_CITATIONS,
+                    "withdraw one with a rating of 0");
+            citations.put(edge, new StoredCitation(call.client(), cite.key(), cite.rating(), call.now()));
+        }
+    }
+}

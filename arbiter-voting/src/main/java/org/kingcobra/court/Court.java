@@ -1,0 +1,175 @@
+package org.kingcobra.court;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Context.StandingRegistry;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.court.CourtCommands.ListMembers;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtCommands.LookUpRules;
+import org.kingcobra.court.Scores.ScoreKey;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.SensorAccused;
+import org.kingcobra.mac.DoubleSpend;
+import org.kingcobra.mac.DoubleSpendAttempted;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Spend;
+import org.kingcobra.request.MarketCourt;
+
+/**
+ * The court, as a typed service. It needs the ledger, and works with the market and fusion where they are mounted. It
+ * handles the {@link CourtCommands} and the charges that services bring through {@link Offence}. It follows four rules:
+ *
+ * <ol>
+ *   <li>Code decides what code can check. Proof and statistics need no panel.
+ *   <li>Arbiters decide what code cannot see. One verdict settles one case, and is one observation.
+ *   <li>One sequential test adds up all repeated faults.
+ *   <li>Advice never punishes. QoS, merit and price notes only help to choose.
+ * </ol>
+ */
+public final class Court implements StandingRegistry, MarketCourt {
+    /** The court stands above the ledger, fusion and the market, so it hears their events. */
+    public static final int TAG = 5;
+
+    public static final String NAME = "court";
+
+    private final CourtRules rules;
+    private final Treasury treasury;
+    private final Members members;
+    private final Availabilities availabilities;
+    private final Verdicts verdicts;
+    private final Scores scores;
+    private final Fees fees;
+    private final PriceNotes notes;
+
+    private Court(Definition service, CourtRules rules) {
+        this.rules = rules;
+        service.capacity(
+                Long.MAX_VALUE); // The CourtLimits bound the maps. A quota could keep a party from its defence.
+        treasury = new Treasury(service);
+        members = new Members(service, rules, treasury);
+        availabilities = new Availabilities(service, members);
+        verdicts = new Verdicts(service, rules.authority(), members, treasury);
+        scores = new Scores(service, verdicts::alarm);
+        fees = new Fees(service, rules.feePerSeat(), members, treasury);
+        notes = new PriceNotes(service, members);
+        CaseList cases = new CaseList(service, rules.responseTime());
+        DisputeWindows windows = new DisputeWindows(service, availabilities, scores, cases::size);
+        Procedure procedure = new Procedure(
+                service, rules, new Procedure.Parts(members, availabilities, scores, verdicts, windows), cases, fees);
+        var unusedCitations = new Citations(service, members);
+        var unusedTree = new ReportingLines(service, members, availabilities);
+
+        Definition forServices =
+                service.guardedBy(call -> call.require(call.caller().isPresent(), CourtStatus.ONLY_FOR_SERVICES));
+        forServices.action(Offence.Prove.class, verdicts::prove);
+        forServices.action(
+                Offence.Observe.class,
+                (seen, call) ->
+                        scores.observe(new ScoreKey(seen.key(), seen.offence(), Optional.empty()), seen.isBad(), call));
+        forServices.command(Offence.Ask.class, procedure::ask);
+        service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
+        service.on(SensorAccused.class, this::onSensorAccused);
+        service.query(LookUpRules.class, query -> rules);
+        service.query(LookUpMember.class, query -> record(query.key()));
+        service.query(
+                ListMembers.class,
+                query -> members.keysAfter(query.after())
+                        .limit(CourtLimits.LISTED_MEMBERS)
+                        .map(this::record)
+                        .toList());
+    }
+
+    /** Where every replica of a group mounts its court. */
+    public static Mount mount(CourtRules rules) {
+        return Services.mount(TAG, NAME, service -> new Court(service, rules))
+                .withConfiguration(Digest.of(RecordCodec.of(CourtRules.class).encode(rules))
+                        .bytes());
+    }
+
+    /** The damage is the value of the whole slip, because none of it was honoured. */
+    private void onDoubleSpend(DoubleSpendAttempted attempt, Invocation call) {
+        Ledger ledger = call.service(Ledger.class);
+        List<Spend> promised = DoubleSpend.decode(attempt.evidence())
+                .match(proof -> proof.slip().spends(), reason -> List.<Spend>of());
+        long damage = promised.stream()
+                .map(Spend::coin)
+                .distinct()
+                .mapToLong(ledger::value)
+                .sum();
+        Spend first = promised.get(0);
+        String subject = "a payment slip for coin " + first.coin().serial() + " at hop " + first.hop() + " to "
+                + attempt.receiver() + " was not honoured";
+        verdicts.prove(
+                new Offence.Prove(
+                        Offence.named(Verdict.DOUBLE_SPEND),
+                        attempt.spender(),
+                        subject,
+                        attempt.evidence(),
+                        Optional.of(new Offence.Damage(attempt.receiver(), damage))),
+                call);
+    }
+
+    /** Anybody can open a channel and fill it with keys, so only alarms in the authority's channels reach the record. */
+    private void onSensorAccused(SensorAccused accused, Invocation call) {
+        if (accused.evidenceClass() == EvidenceClass.PROOF) {
+            String subject =
+                    "it signed two readings for round " + accused.round() + " of the channel " + accused.channel();
+            verdicts.prove(
+                    new Offence.Prove(
+                            Offence.named(Verdict.SENSOR_EQUIVOCATION),
+                            accused.sensor(),
+                            subject,
+                            accused.evidence(),
+                            Optional.empty()),
+                    call);
+        } else if (call.service(FusionService.class)
+                .config(accused.channel())
+                .filter(config -> config.owner().equals(rules.authority()))
+                .isPresent()) {
+            String observed = "its readings kept missing the agreed region of the channel " + accused.channel()
+                    + ", up to round " + accused.round();
+            verdicts.alarm(
+                    new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS), Optional.empty()),
+                    new Verdict.Alarm(Offence.THRESHOLD_BITS, observed),
+                    call);
+        }
+    }
+
+    @Override
+    public Standing standing(ClientId key) {
+        return members.standing(key);
+    }
+
+    @Override
+    public int qosMillionths(ClientId seller) {
+        return availabilities.qosMillionths(seller);
+    }
+
+    /** The record of any key. */
+    public MemberRecord record(ClientId key) {
+        return new MemberRecord(
+                key,
+                members.name(key),
+                standing(key),
+                members.bond(key),
+                members.leavesAt(key),
+                new MemberRecord.Availability(qosMillionths(key), members.attendance(key)),
+                new MemberRecord.Integrity(members.sentence(key), scores.of(key)),
+                notes.of(key));
+    }
+
+    /** All bonds, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */
+    public long liabilities() {
+        return members.held() + fees.held() + treasury.owed();
+    }
+}

@@ -1,0 +1,108 @@
+package org.kingcobra.court;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.request.RequestId;
+
+/**
+ * An open case. Its verdict will have the same number.
+ *
+ * @param request the disputed request; empty for a service's question
+ * @param deadline when the phase ends at the latest, in agreed time
+ * @param lot what seeds the draw, as far as it is known: the buyer's commitment, the seller's nonce, the buyer's nonce
+ * @param panels none before the draw, and two during an appeal
+ */
+public record CourtCase(
+        long number,
+        Matter matter,
+        Optional<RequestId> request,
+        Phase phase,
+        Instant deadline,
+        List<Digest> lot,
+        List<Panel> panels) {
+    private static final ByteString COMMITMENT_DOMAIN = ByteString.copyFromUtf8("kingcobra dispute nonce 1");
+
+    /** The step that a case waits for. */
+    public enum Phase {
+        /** The seller concedes or contests. */
+        ANSWER,
+        /** The buyer reveals its nonce. */
+        NONCE,
+        /** The arbiters seal their votes. */
+        SEAL,
+        /** The arbiters reveal their votes. */
+        REVEAL,
+        /** The loser appeals or concedes. */
+        APPEAL
+    }
+
+    /** What a buyer sends with a dispute, to reveal the nonce after the seller has chosen its own. */
+    public static Digest commitment(Digest nonce) {
+        return Digest.hasher().addSized(COMMITMENT_DOMAIN).add(nonce).digest();
+    }
+
+    /** The seed of {@link Panel#draw}. */
+    public Digest seed() {
+        Digest.Hasher hasher = Digest.hasher().add(number);
+        lot.forEach(hasher::add);
+        return hasher.digest();
+    }
+
+    /** The panel that sits, or sat last. There is one from the phase {@link Phase#SEAL} on. */
+    public Panel panel() {
+        return Iterables.getLast(panels);
+    }
+
+    /** The keys whose step is due. */
+    public List<ClientId> awaited() {
+        return switch (phase) {
+            case ANSWER -> List.of(matter.accused());
+            case NONCE -> List.of(matter.claimant());
+            case SEAL -> arbiters(ballot -> ballot.seal().isEmpty());
+            case REVEAL ->
+                arbiters(ballot -> ballot.seal().isPresent() && ballot.vote().isEmpty());
+            case APPEAL -> List.of(panel().outcome() == Verdict.Outcome.UPHELD ? matter.accused() : matter.claimant());
+        };
+    }
+
+    private List<ClientId> arbiters(Predicate<Panel.Ballot> condition) {
+        return panel().ballots().stream()
+                .filter(condition)
+                .map(Panel.Ballot::arbiter)
+                .toList();
+    }
+
+    CourtCase in(Phase next, Instant nextDeadline) {
+        return new CourtCase(number, matter, request, next, nextDeadline, lot, panels);
+    }
+
+    CourtCase withNonce(Digest nonce) {
+        return new CourtCase(
+                number,
+                matter,
+                request,
+                phase,
+                deadline,
+                Stream.concat(lot.stream(), Stream.of(nonce)).toList(),
+                panels);
+    }
+
+    /** @param round the panel's place, which is at most one after the last */
+    CourtCase withPanel(int round, Panel panel) {
+        return new CourtCase(
+                number,
+                matter,
+                request,
+                phase,
+                deadline,
+                lot,
+                Stream.concat(panels.stream().limit(round), Stream.of(panel)).toList());
+    }
+}

@@ -1,0 +1,152 @@
+package org.kingcobra.court;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.advice.ReportingTree;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.request.RequestId;
+
+/**
+ * The court's commands, queries and events. Send them with {@link Client#call}. The programs in
+ * {@code org.kingcobra.court.client} take the steps of a case by themselves. A refusal is a {@link CourtStatus}.
+ */
+public final class CourtCommands {
+    private CourtCommands() {}
+
+    /** Locks the bond and makes the client a member. A member tops up its bond, changes its name, and stays if it was leaving. */
+    public record Join(String name) implements Command<Done> {
+        public Join {
+            CourtLimits.checkName("a name", name);
+        }
+    }
+
+    /** Stops selling, judging and citing now. It answers with the time when the bond goes back, unless a sentence holds it. */
+    public record Leave() implements Command<Instant> {}
+
+    /** The authority puts a key on the roll of arbiters. It vouches for the key, which then is a member even without a bond. */
+    public record Enrol(ClientId arbiter) implements Command<Done> {}
+
+    /** The authority takes a key off the roll. Its seats on sitting panels stay. */
+    public record Dismiss(ClientId arbiter) implements Command<Done> {}
+
+    /** An arbiter shows that it runs. */
+    public record Attend() implements Command<Done> {}
+
+    /** The authority ends a sentence. The rest of a forfeited bond goes back to the member, and the reason is recorded. */
+    public record Lift(ClientId key, String reason) implements Command<Lifted> {
+        public Lift {
+            CourtLimits.checkText("a reason", reason);
+        }
+    }
+
+    /** The record and the event of a {@link Lift}. */
+    public record Lifted(ClientId key, long verdict, Instant at, String reason) {}
+
+    /** The buyer ends the dispute window early. The seller is paid. */
+    public record AcceptGoods(RequestId request) implements Command<Done> {}
+
+    /**
+     * The buyer opens a case, pays the fee, and gets the case's number. The claim is poor goods after a reply, and denial
+     * after an expiry.
+     *
+     * @param commitment {@link CourtCase#commitment} of a secret nonce
+     */
+    public record Dispute(RequestId request, Digest commitment) implements Command<Long> {}
+
+    /** The seller gives in to a dispute, or the loser of a first panel waives the appeal. */
+    public record Concede(long caseNumber) implements Command<Done> {}
+
+    /**
+     * The seller asks for a panel, and pays the fee. If its free coins do not suffice, its bond stands in for them.
+     *
+     * @param nonce unpredictable for the buyer
+     * @param appealIfAbsent whether the court appeals for a seller that loses and is then down for the time to appeal
+     */
+    public record Contest(long caseNumber, Digest nonce, boolean appealIfAbsent) implements Command<Done> {}
+
+    /** The buyer reveals its nonce, and the panel is drawn. */
+    public record RevealNonce(long caseNumber, Digest nonce) implements Command<Done> {}
+
+    /**
+     * An arbiter commits to its vote.
+     *
+     * @param round 0 for the first panel, 1 for the appeal
+     * @param seal see {@link Panel#seal}
+     */
+    public record SealVote(long caseNumber, int round, Digest seal) implements Command<Done> {}
+
+    /** An arbiter opens its seal. */
+    public record RevealVote(long caseNumber, Panel.Vote vote, Digest salt) implements Command<Done> {}
+
+    /** The loser of a first panel asks for a larger one, and pays for each seat. */
+    public record Appeal(long caseNumber) implements Command<Done> {}
+
+    /** A member rates a key from -10 to 10, in place of its earlier rating. A rating of 0 withdraws that. */
+    public record Cite(ClientId key, int rating) implements Command<Done> {
+        public static final int RATING_MAX = 10;
+
+        public Cite {
+            checkArgument(Math.abs((long) rating) <= RATING_MAX, "expected a rating of -10 to 10, got %s", rating);
+        }
+    }
+
+    /** A stored {@link Cite}. Readers compute merit from these. */
+    public record StoredCitation(ClientId from, ClientId to, int rating, Instant at) {}
+
+    /** Asks for the court's settings. */
+    public record LookUpRules() implements Query<CourtRules> {}
+
+    /** Asks for the record of any key. */
+    public record LookUpMember(ClientId key) implements Query<MemberRecord> {}
+
+    /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} members, by key. */
+    public record ListMembers(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
+
+    /** Asks for an open case. */
+    public record LookUpCase(long caseNumber) implements Query<CourtCase> {}
+
+    /** Asks for at most {@link CourtLimits#LISTED_CASES} open cases, oldest first: all, or those that wait for one key. */
+    public record ListCases(Optional<ClientId> awaiting, long afterNumber) implements Query<List<CourtCase>> {}
+
+    /** Asks for a verdict that is still kept. */
+    public record LookUpVerdict(long number) implements Query<Verdict> {}
+
+    /** Asks for at most {@link CourtLimits#LISTED_CASES} verdicts by proof or alarm, newest first. */
+    public record ListConvictions(long beforeNumber) implements Query<List<Verdict>> {}
+
+    /** Asks for at most {@link CourtLimits#LISTED_CASES} verdicts of cases, highest number first. */
+    public record ListDecisions(long beforeNumber) implements Query<List<Verdict>> {}
+
+    /** Asks for the authority's last {@link CourtLimits#LISTED_MEMBERS} lifts, newest first. */
+    public record ListLifts() implements Query<List<Lifted>> {}
+
+    /** Asks for at most {@link CourtLimits#LISTED_CITATIONS} citations, by their keys. */
+    public record ListCitations(Optional<StoredCitation> after) implements Query<List<StoredCitation>> {}
+
+    /** Asks for the members by their positions in the {@link ReportingTree}. */
+    public record LookUpTree() implements Query<List<ClientId>> {}
+
+    /** The event that a case waits for a key. Its subject is {@link #subject} of that key. */
+    public record TurnDue(long caseNumber) {}
+
+    /** The event that the price of a reply has left its escrow. Its subject is {@link #subject} of the seller. */
+    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller) {}
+
+    /** The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent. */
+    public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}
+
+    /** The subject of the events for one key. */
+    public static String subject(ClientId key) {
+        return HexFormat.of().formatHex(key.key().toByteArray());
+    }
+}

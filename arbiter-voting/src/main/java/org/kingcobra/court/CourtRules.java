@@ -1,0 +1,72 @@
+package org.kingcobra.court;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.time.Duration;
+import java.util.List;
+import org.kingcobra.bft.model.ClientId;
+
+/**
+ * The settings of a court. They are part of the group's configuration, so they are equal on all replicas and never change.
+ *
+ * @param authority the key that enrols arbiters and lifts sentences. Sensor alarms count only in its channels
+ * @param arbiters the first roll
+ * @param bond what a member locks, in the ledger's unit of value
+ * @param feePerSeat what a party pays for each seat of a panel
+ * @param responseTime how long a party or a panel has for each step of a case; at most a day
+ * @param assumptions behind the stated error of a panel, and the size of an appeal
+ */
+public record CourtRules(
+        ClientId authority,
+        List<ClientId> arbiters,
+        long bond,
+        long feePerSeat,
+        Duration responseTime,
+        PanelAssumptions assumptions) {
+    /** The seats of a first panel. */
+    public static final int SEATS = 5;
+
+    /** How long a sentence lasts, unless an {@link Offence} says otherwise. */
+    public static final Duration SUSPENSION = Duration.ofDays(30);
+
+    /** How long a bond stays locked after its member has asked to leave. It outlasts every trade and case. */
+    public static final Duration NOTICE = Duration.ofDays(30);
+
+    private static final long AMOUNT_MAX = 1L << 40;
+
+    public CourtRules {
+        arbiters = List.copyOf(arbiters);
+        checkArgument(
+                arbiters.size() <= CourtLimits.ARBITERS,
+                "expected at most %s arbiters, got %s",
+                CourtLimits.ARBITERS,
+                arbiters.size());
+        checkArgument(bond >= 0 && bond <= AMOUNT_MAX, "expected a bond of 0 to 2^40, got %s", bond);
+        checkArgument(feePerSeat >= 0 && feePerSeat <= AMOUNT_MAX, "expected a fee of 0 to 2^40, got %s", feePerSeat);
+        checkArgument(
+                responseTime.toMillis() > 0 && responseTime.compareTo(Duration.ofDays(1)) <= 0,
+                "expected a response time from a millisecond to a day, got %s",
+                responseTime);
+    }
+
+    /** A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#USUAL}. */
+    public static CourtRules usual(ClientId authority, List<ClientId> arbiters) {
+        return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.USUAL);
+    }
+
+    public CourtRules withBond(long amount) {
+        return new CourtRules(authority, arbiters, amount, feePerSeat, responseTime, assumptions);
+    }
+
+    public CourtRules withFeePerSeat(long amount) {
+        return new CourtRules(authority, arbiters, bond, amount, responseTime, assumptions);
+    }
+
+    public CourtRules withResponseTime(Duration time) {
+        return new CourtRules(authority, arbiters, bond, feePerSeat, time, assumptions);
+    }
+
+    public CourtRules withAssumptions(PanelAssumptions others) {
+        return new CourtRules(authority, arbiters, bond, feePerSeat, responseTime, others);
+    }
+}

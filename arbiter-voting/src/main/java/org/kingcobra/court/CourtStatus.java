@@ -1,0 +1,32 @@
+package org.kingcobra.court;
+
+/** Why the court refused a request. A refusal for lack of money has the ledger's name, such as {@code INSUFFICIENT_FUNDS}. */
+public enum CourtStatus {
+    NOT_THE_AUTHORITY,
+    /** A client has sent a charge. Only a service may bring one, through {@link Offence}. */
+    ONLY_FOR_SERVICES,
+    /** The group has not agreed on a time yet, and the command starts a deadline. */
+    AGREED_TIME_UNKNOWN,
+    /** The key has not joined. For a citation it may also be leaving, or lack a full bond. */
+    NOT_A_MEMBER,
+    /** The key is under a sentence. */
+    SUSPENDED,
+    NOT_SUSPENDED,
+    NOT_AN_ARBITER,
+    /** The court has as many members, arbiters, cases or unobserved trades as {@link CourtLimits} allows. */
+    COURT_FULL,
+    /** The request has no dispute window, or that has ended. An expired request must also have been overtaken. */
+    NOT_DISPUTABLE,
+    /** No such case is open. It may have a verdict. */
+    CASE_UNKNOWN,
+    /** Another key has to take this step. */
+    NOT_YOUR_TURN,
+    /** The case is in another phase, which the explanation names. */
+    WRONG_PHASE,
+    /** The nonce or vote is not the one that was sealed. */
+    SEAL_MISMATCH,
+    VERDICT_UNKNOWN,
+    CITES_ITSELF,
+    /** The member has made as many citations as it may. A rating of 0 withdraws one. */
+    TOO_MANY_CITATIONS
+}

@@ -1,0 +1,209 @@
+package org.kingcobra.court;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.Scores.Observation;
+import org.kingcobra.court.Scores.ScoreKey;
+import org.kingcobra.request.MarketEvents.RequestOpened;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.RequestService.RequestEnded;
+import org.kingcobra.request.RequestState;
+import org.kingcobra.request.RequestTerms;
+import org.kingcobra.request.RequestType;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.TypeId;
+
+/**
+ * Follows the market's requests, and keeps those that their buyers can still dispute: each reply of a type with a dispute
+ * window, and each expiry that may be a denial.
+ *
+ * <p>An outage is no denial. So an expiry counts only if the request was overtaken: the seller answered a later request in
+ * the first half of its time frame. Only one open request of a buyer is watched at a seller, so one crash counts once.
+ */
+final class DisputeWindows {
+    /** A request that has ended, with the position of its observation. */
+    record Trade(RequestId request, Matter matter, long price, Scores.Position position) {}
+
+    private record Window(Trade trade, TimerId end) {}
+
+    private record ByPrice(long price, TimerId end) {}
+
+    private record WindowEnd(RequestId request) {}
+
+    private record Pair(ClientId seller, ClientId buyer) {}
+
+    /** @param isOvertaken empty until half time */
+    private record Watch(long requestNumber, TimerId halfTime, Optional<Boolean> isOvertaken) {}
+
+    private record HalfTime(Pair pair) {}
+
+    private final Availabilities availabilities;
+    private final Scores scores;
+    private final IntSupplier openCases;
+    private final ServiceMap<RequestId, Window> windows;
+    private final ServiceMap<ByPrice, RequestId> byPrice;
+    private final ServiceMap<Pair, Watch> watches;
+
+    /** The tests by an honest seller's share of defects. This cache is no state, because it follows from its keys. */
+    private final Map<Integer, Cusum> tests = new TreeMap<>();
+
+    DisputeWindows(Definition service, Availabilities availabilities, Scores scores, IntSupplier openCases) {
+        this.availabilities = availabilities;
+        this.scores = scores;
+        this.openCases = openCases;
+        windows = service.map("windows", RequestId.class, Window.class);
+        byPrice = service.map("windows-by-price", ByPrice.class, RequestId.class);
+        watches = service.map("watches", Pair.class, Watch.class);
+        service.on(RequestOpened.class, (opened, call) -> opened(opened.request(), call));
+        service.on(RequestEnded.class, this::ended);
+        service.action(AcceptGoods.class, (accept, call) -> undisputed(takeAsBuyer(accept.request(), call), call));
+        service.timer(WindowEnd.class, (end, call) -> undisputed(take(end.request, call), call));
+        service.event(CourtCommands.TradeSettled.class);
+        service.timer(HalfTime.class, (half, call) -> checkOvertaken(half.pair));
+    }
+
+    private void opened(ServiceRequest request, Invocation call) {
+        RequestTerms terms = request.terms();
+        availabilities.requested(terms);
+        if (!terms.typeTerms().isDisputable()) {
+            return;
+        }
+        call.require(
+                scores.hasRoom(request.provider()),
+                MarketStatus.PROVIDER_BUSY,
+                "too many of its trades are within their dispute windows");
+        Pair pair = new Pair(request.provider(), request.buyer());
+        if (!watches.contains(pair)) {
+            TimerId halfTime =
+                    call.afterMicros((terms.deadlineMicros() - terms.publishedAtMicros()) / 2, new HalfTime(pair));
+            watches.put(pair, new Watch(terms.number(), halfTime, Optional.empty()));
+        }
+    }
+
+    private void checkOvertaken(Pair pair) {
+        Watch watch = watches.get(pair).orElseThrow();
+        watches.put(pair, new Watch(watch.requestNumber, watch.halfTime, Optional.of(isOvertaken(pair, watch))));
+    }
+
+    /** One clock reading may pass both half time and the deadline. All replies so far then came before half time. */
+    private boolean isOvertaken(Pair pair, Watch watch) {
+        return watch.isOvertaken.orElseGet(() -> availabilities.hasAnsweredAfter(pair.seller, watch.requestNumber));
+    }
+
+    private void ended(RequestEnded end, Invocation call) {
+        ServiceRequest request = end.request();
+        Pair pair = new Pair(request.provider(), request.buyer());
+        Optional<Watch> watch = watches.get(pair)
+                .filter(open -> open.requestNumber == request.terms().number());
+        if (watch.isPresent()) {
+            watches.remove(pair);
+            call.cancel(watch.get().halfTime);
+        }
+        if (request.state() == RequestState.REPLIED) {
+            availabilities.replied(request.terms(), call);
+            if (watch.isPresent()) {
+                scores.observe(denialScore(request), /* isBad= */ false, call);
+            }
+            if (request.terms().typeTerms().isDisputable()) {
+                open(
+                        end,
+                        new ScoreKey(request.provider(), offence(Matter.POOR_GOODS, request), Optional.empty()),
+                        call);
+            }
+            return;
+        }
+        // A full market ends a cheap request before its deadline. That is no fault of the seller's.
+        boolean isOverdue = request.state() == RequestState.EXPIRED
+                && call.nowMicros() >= request.terms().deadlineMicros();
+        if (isOverdue || request.state() == RequestState.DECLINED) {
+            availabilities.failed(request.provider());
+        }
+        if (isOverdue && watch.filter(expired -> isOvertaken(pair, expired)).isPresent()) {
+            open(end, denialScore(request), call);
+        }
+    }
+
+    private ScoreKey denialScore(ServiceRequest request) {
+        return new ScoreKey(request.provider(), offence(Matter.DENIAL, request), Optional.of(request.buyer()));
+    }
+
+    private Offence offence(String name, ServiceRequest request) {
+        return Offence.named(name)
+                .withTest(tests.computeIfAbsent(
+                        request.terms().typeTerms().defectPermille(),
+                        permille -> Cusum.of(Rational.perMille(permille), Offence.CHEATING, Offence.THRESHOLD_BITS)));
+    }
+
+    private void open(RequestEnded end, ScoreKey score, Invocation call) {
+        ServiceRequest request = end.request();
+        TypeId type = request.terms().type();
+        boolean isReplied = request.state() == RequestState.REPLIED;
+        Matter matter = new Matter(
+                score.offence().name(),
+                request.buyer(),
+                request.provider(),
+                call.service(RequestService.class)
+                        .type(type)
+                        .map(RequestType::name)
+                        .orElse(type.toString()),
+                Optional.of(type),
+                end.body(),
+                isReplied ? Optional.of(request.settlement().reply()) : Optional.empty());
+        Trade trade = new Trade(request.id(), matter, request.terms().price(), scores.reserve(score));
+        TimerId windowEnd =
+                call.afterMicros(request.terms().typeTerms().disputeWindowMicros(), new WindowEnd(request.id()));
+        windows.put(request.id(), new Window(trade, windowEnd));
+        byPrice.put(new ByPrice(trade.price, windowEnd), request.id());
+        if (windows.size() + openCases.getAsInt() > CourtLimits.TRADES_AND_CASES) {
+            settle(take(byPrice.first().orElseThrow().getValue(), call), /* toSeller= */ true, Observation.NONE, call);
+        }
+    }
+
+    /** Ends the window of a request for its buyer, who must then {@link #settle} it. */
+    Trade takeAsBuyer(RequestId request, Invocation call) {
+        call.require(request.buyer().equals(call.client()), CourtStatus.NOT_YOUR_TURN, "only the buyer can do this");
+        return take(request, call);
+    }
+
+    private Trade take(RequestId request, Invocation call) {
+        Window window = windows.require(request, CourtStatus.NOT_DISPUTABLE);
+        windows.remove(request);
+        byPrice.remove(new ByPrice(window.trade.price, window.end));
+        call.cancel(window.end);
+        return window.trade;
+    }
+
+    private void undisputed(Trade trade, Invocation call) {
+        settle(
+                trade,
+                /* toSeller= */ true,
+                trade.matter.reply().isPresent() ? Observation.GOOD : Observation.NONE,
+                call);
+    }
+
+    /** Gives the price of a reply to the winner, and the observation to the test. An expired request is refunded already. */
+    void settle(Trade trade, boolean toSeller, Observation observation, Invocation call) {
+        if (trade.matter.reply().isPresent()) {
+            boolean isPaid = trade.price == 0 ? toSeller : RequestService.settle(trade.request, toSeller, call);
+            call.publish(
+                    CourtCommands.subject(trade.matter.accused()),
+                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid));
+            if (!toSeller) {
+                availabilities.failed(trade.matter.accused());
+            }
+        }
+        scores.settle(trade.position, observation, call);
+    }
+}

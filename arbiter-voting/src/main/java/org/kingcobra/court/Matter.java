@@ -1,0 +1,30 @@
+package org.kingcobra.court;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.request.TypeId;
+
+/**
+ * The question of a case, with all that a judge gets to see. Members wrote its texts and bytes, so they are untrusted.
+ *
+ * @param offence {@link #POOR_GOODS}, {@link #DENIAL}, or the name of a service's {@link Offence}
+ * @param subject the name of the request type, or the service's question
+ * @param type the request type of a dispute
+ * @param request the body of the request, or the service's evidence
+ * @param reply the goods, if the claim is that they are poor
+ */
+public record Matter(
+        String offence,
+        ClientId claimant,
+        ClientId accused,
+        String subject,
+        Optional<TypeId> type,
+        ByteString request,
+        Optional<ByteString> reply) {
+    /** The claim that a reply was not worth its price. */
+    public static final String POOR_GOODS = "poor goods";
+
+    /** The claim that a seller let a proper request expire while it served others. */
+    public static final String DENIAL = "denial";
+}

@@ -1,0 +1,100 @@
+package org.kingcobra.court;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.advice.Qos;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.request.TypeId;
+
+/**
+ * All that the court holds on one key. Silence and slowness touch only its availability, never its integrity.
+ *
+ * @param name chosen by the member, so it is untrusted and need not be unique; empty for a key that has not joined
+ * @param leavesAt when the bond goes back, if the member has asked to leave
+ * @param notes advice on its prices, newest first. A note has no consequence
+ */
+public record MemberRecord(
+        ClientId key,
+        String name,
+        Standing standing,
+        long bond,
+        Optional<Instant> leavesAt,
+        Availability availability,
+        Integrity integrity,
+        List<Note> notes) {
+    /**
+     * How well a member responds.
+     *
+     * @param qosMillionths see {@link Qos}
+     * @param attendance present if the member is an arbiter
+     */
+    public record Availability(int qosMillionths, Optional<Attendance> attendance) {}
+
+    /**
+     * The signs of life of an arbiter.
+     *
+     * @param lastSeen when it last voted or sent {@link CourtCommands.Attend}; empty if it never has
+     * @param missedPanels how many panels it has failed to vote on since then
+     */
+    public record Attendance(Optional<Instant> lastSeen, int missedPanels) {
+        /** A running arbiter attends every hour. */
+        private static final Duration SILENCE = Duration.ofHours(3);
+
+        static final Attendance NEVER = new Attendance(Optional.empty(), 0);
+
+        public boolean isSilent(Instant now) {
+            return missedPanels > 0
+                    || lastSeen.filter(seen -> seen.plus(SILENCE).isAfter(now)).isEmpty();
+        }
+    }
+
+    /**
+     * What is held against a key.
+     *
+     * @param scores its highest scores above 0
+     */
+    public record Integrity(Optional<Sentence> sentence, List<Score> scores) {}
+
+    /**
+     * A suspension.
+     *
+     * @param verdict the number of the verdict that it stands on
+     * @param forfeit what is left of a forfeited bond. It pays further victims, and is burnt when the sentence ends
+     */
+    public record Sentence(
+            long verdict,
+            String offence,
+            EvidenceClass evidenceClass,
+            Optional<ClientId> victim,
+            Instant until,
+            long forfeit) {}
+
+    /**
+     * The state of one sequential test.
+     *
+     * @param victim the buyer, in the test for denial
+     * @param points in sixteenths of a bit
+     */
+    public record Score(String offence, Optional<ClientId> victim, Cusum test, int points) {}
+
+    /**
+     * A remark on a member's prices.
+     *
+     * @param kind {@link #PRICE}, {@link #PARITY} or {@link #CYCLE}
+     */
+    public record Note(String kind, TypeId type, Instant at, String observed) {
+        /** The member keeps charging more than 1.25 times the median of its peers. */
+        public static final String PRICE = "price";
+
+        /** The member keeps charging more than 1.25 times the value that the type declares. */
+        public static final String PARITY = "parity";
+
+        /** The member keeps being on a cycle of members who each pay the next more than the value. */
+        public static final String CYCLE = "cycle";
+    }
+}

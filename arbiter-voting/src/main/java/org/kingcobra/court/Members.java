@@ -1,0 +1,241 @@
+package org.kingcobra.court;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.court.CourtCommands.Attend;
+import org.kingcobra.court.CourtCommands.Dismiss;
+import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.Leave;
+import org.kingcobra.court.MemberRecord.Attendance;
+import org.kingcobra.court.MemberRecord.Sentence;
+
+/** The members with their bonds, the roll of arbiters, and the sentences. Together they give each key its standing. */
+final class Members {
+    private record Member(String name, long bond) {}
+
+    private record Departure(ClientId key) {}
+
+    private record SentenceEnd(ClientId key) {}
+
+    private record StoredSentence(Sentence sentence, TimerId end) {}
+
+    /** A key has become a member, or is none any more. The other parts of the court follow it. */
+    record MembershipChanged(ClientId key, boolean isMember) {}
+
+    private final CourtRules rules;
+    private final Treasury treasury;
+    private final ServiceMap<ClientId, Member> members;
+    private final ServiceMap<ClientId, Attendance> roll;
+    private final ServiceMap<ClientId, TimerId> departures;
+    private final ServiceMap<ClientId, StoredSentence> sentences;
+
+    Members(Definition service, CourtRules rules, Treasury treasury) {
+        this.rules = rules;
+        this.treasury = treasury;
+        members = service.map("members", ClientId.class, Member.class);
+        roll = service.map("roll", ClientId.class, Attendance.class);
+        departures = service.map("departures", ClientId.class, TimerId.class);
+        sentences = service.map("sentences", ClientId.class, StoredSentence.class);
+        for (ClientId arbiter : rules.arbiters()) {
+            members.put(arbiter, new Member("arbiter " + (roll.size() + 1), 0));
+            roll.put(arbiter, Attendance.NEVER);
+        }
+        Definition authority = service.guardedBy(
+                call -> call.require(call.client().equals(rules.authority()), CourtStatus.NOT_THE_AUTHORITY));
+        service.action(Join.class, this::join);
+        service.command(Leave.class, this::leave);
+        authority.action(Enrol.class, this::enrol);
+        authority.action(Dismiss.class, this::dismiss);
+        service.action(Attend.class, (attend, call) -> {
+            call.require(roll.contains(call.client()), CourtStatus.NOT_AN_ARBITER);
+            attended(call.client(), call);
+        });
+        service.timer(Departure.class, (departure, call) -> depart(departure.key, call));
+        service.timer(SentenceEnd.class, (end, call) -> endSentence(end.key, call));
+    }
+
+    Standing standing(ClientId key) {
+        if (sentences.contains(key)) {
+            return Standing.SUSPENDED;
+        }
+        boolean isBonded = members.get(key)
+                .filter(member -> member.bond >= rules.bond() || roll.contains(key))
+                .isPresent();
+        return isBonded && !departures.contains(key) ? Standing.GOOD : Standing.UNBONDED;
+    }
+
+    private void join(Join join, Invocation call) {
+        ClientId key = call.client();
+        call.require(!sentences.contains(key), CourtStatus.SUSPENDED);
+        treasury.collect(rules.bond() - bond(key), call);
+        admit(key, new Member(join.name(), rules.bond()), call);
+    }
+
+    private void admit(ClientId key, Member member, Invocation call) {
+        if (!members.contains(key)) {
+            call.require(members.size() < CourtLimits.MEMBERS, CourtStatus.COURT_FULL);
+            call.context().broadcast(new MembershipChanged(key, /* isMember= */ true));
+        }
+        members.put(key, member);
+        departures.remove(key).ifPresent(call::cancel);
+    }
+
+    private Instant leave(Leave leave, Invocation call) {
+        call.require(members.contains(call.client()), CourtStatus.NOT_A_MEMBER);
+        call.require(call.nowMicros() > 0, CourtStatus.AGREED_TIME_UNKNOWN);
+        roll.remove(call.client());
+        giveNotice(call.client(), call);
+        return leavesAt(call.client()).orElseThrow();
+    }
+
+    private void giveNotice(ClientId key, Invocation call) {
+        if (members.contains(key) && !departures.contains(key)) {
+            departures.put(key, call.after(CourtRules.NOTICE, new Departure(key)));
+        }
+    }
+
+    /** A sentence keeps the bond locked until it has ended. */
+    private void depart(ClientId key, Invocation call) {
+        Optional<Sentence> sentence = sentence(key);
+        if (sentence.isPresent()) {
+            departures.put(key, call.at(sentence.get().until(), new Departure(key)));
+            return;
+        }
+        departures.remove(key);
+        treasury.pay(key, members.remove(key).orElseThrow().bond, call);
+        call.context().broadcast(new MembershipChanged(key, /* isMember= */ false));
+    }
+
+    private void enrol(Enrol enrol, Invocation call) {
+        ClientId key = enrol.arbiter();
+        if (!roll.contains(key)) {
+            call.require(roll.size() < CourtLimits.ARBITERS, CourtStatus.COURT_FULL);
+            admit(key, members.getOrDefault(key, new Member("arbiter " + key.abbreviated(), 0)), call);
+            roll.put(key, Attendance.NEVER);
+        }
+    }
+
+    private void dismiss(Dismiss dismiss, Invocation call) {
+        call.require(roll.remove(dismiss.arbiter()).isPresent(), CourtStatus.NOT_AN_ARBITER);
+        if (bond(dismiss.arbiter()) < rules.bond()) {
+            giveNotice(dismiss.arbiter(), call);
+        }
+    }
+
+    /** The arbiters who may sit on a matter: those under no sentence, without the parties. */
+    List<ClientId> eligible(Matter matter) {
+        return roll.keys()
+                .filter(key ->
+                        !sentences.contains(key) && !key.equals(matter.claimant()) && !key.equals(matter.accused()))
+                .toList();
+    }
+
+    void attended(ClientId arbiter, Invocation call) {
+        if (roll.contains(arbiter)) {
+            roll.put(arbiter, new Attendance(Optional.of(call.now()), 0));
+        }
+    }
+
+    void missedPanel(ClientId arbiter) {
+        roll.get(arbiter)
+                .ifPresent(before -> roll.put(arbiter, new Attendance(before.lastSeen(), before.missedPanels() + 1)));
+    }
+
+    /** Takes up to an amount out of a bond, and returns what it has taken. The coins stay in the treasury. */
+    long take(ClientId key, long amountMax, Invocation call) {
+        long taken = Math.min(amountMax, bond(key));
+        if (taken > 0) {
+            changeBond(key, -taken);
+            if (bond(key) == 0 && !roll.contains(key)) {
+                giveNotice(key, call);
+            }
+        }
+        return taken;
+    }
+
+    /** Takes a proven offender off the roll, and returns its whole bond. */
+    long forfeit(ClientId key, Invocation call) {
+        roll.remove(key);
+        giveNotice(key, call);
+        return take(key, Long.MAX_VALUE, call);
+    }
+
+    private void changeBond(ClientId key, long change) {
+        Member member = members.get(key).orElseThrow();
+        members.put(key, new Member(member.name, member.bond + change));
+    }
+
+    /** Puts a sentence in place of any earlier one. */
+    void impose(ClientId key, Sentence sentence, Invocation call) {
+        sentences.get(key).ifPresent(earlier -> call.cancel(earlier.end));
+        sentences.put(key, new StoredSentence(sentence, call.at(sentence.until(), new SentenceEnd(key))));
+    }
+
+    void endSentence(ClientId key, Invocation call) {
+        treasury.burn(removeSentence(key, call).forfeit(), call);
+    }
+
+    /** Ends a sentence early, and gives back what is left of the bond. */
+    Sentence lift(ClientId key, Invocation call) {
+        call.require(sentences.contains(key), CourtStatus.NOT_SUSPENDED);
+        Sentence sentence = removeSentence(key, call);
+        if (sentence.forfeit() > 0) {
+            changeBond(key, sentence.forfeit());
+            departures.remove(key).ifPresent(call::cancel);
+        }
+        return sentence;
+    }
+
+    private Sentence removeSentence(ClientId key, Invocation call) {
+        StoredSentence stored = sentences.remove(key).orElseThrow();
+        call.cancel(stored.end);
+        return stored.sentence;
+    }
+
+    boolean contains(ClientId key) {
+        return members.contains(key);
+    }
+
+    Stream<ClientId> keysAfter(Optional<ClientId> key) {
+        return key.map(members::after).orElse(members).keys();
+    }
+
+    String name(ClientId key) {
+        return members.get(key).map(Member::name).orElse("");
+    }
+
+    long bond(ClientId key) {
+        return members.get(key).map(Member::bond).orElse(0L);
+    }
+
+    Optional<Instant> leavesAt(ClientId key) {
+        return departures.get(key).map(timer -> Instant.EPOCH.plus(timer.dueMicros(), ChronoUnit.MICROS));
+    }
+
+    Optional<Attendance> attendance(ClientId key) {
+        return roll.get(key);
+    }
+
+    Optional<Sentence> sentence(ClientId key) {
+        return sentences.get(key).map(StoredSentence::sentence);
+    }
+
+    /** All bonds, with the forfeited ones. */
+    long held() {
+        return members.values().mapToLong(Member::bond).sum()
+                + sentences
+                        .values()
+                        .mapToLong(stored -> stored.sentence.forfeit())
+                        .sum();
+    }
+}

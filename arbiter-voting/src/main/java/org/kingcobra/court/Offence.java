@@ -1,0 +1,119 @@
+package org.kingcobra.court;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.service.Invocation;
+
+/**
+ * An offence that a typed service names. The service brings it before the court within its own command, in one call. It
+ * hears the result with {@code service.on(Verdict.class, ...)}, and asks {@link Invocation#standing} before it serves a key.
+ *
+ * <pre>{@code
+ * static final Offence HOARDING = Offence.named("hoarding");
+ * service.timer(Expired.class, (expired, call) -> HOARDING.observe(call, expired.client(), true));
+ * }</pre>
+ *
+ * <p>In a group without a court, each call refuses the command as {@link HostStatus#UNKNOWN_REQUEST}.
+ *
+ * @param test adds up the observations of one key
+ * @param suspension how long a proof or an alarm suspends; at most a year
+ */
+public record Offence(String name, Cusum test, Duration suspension) {
+    /** The threshold of the usual test: at most one false alarm in about a million observations. */
+    static final int THRESHOLD_BITS = 20;
+
+    /** The share of bad observations that the usual test is tuned to find. */
+    static final Rational CHEATING = Rational.of(1, 4);
+
+    private static final Cusum USUAL_TEST = Cusum.of(Rational.of(1, 50), CHEATING, THRESHOLD_BITS);
+    private static final Duration SUSPENSION_MAX = Duration.ofDays(366);
+
+    public Offence {
+        CourtLimits.checkName("the name of an offence", name);
+        checkArgument(
+                suspension.toMillis() > 0 && suspension.compareTo(SUSPENSION_MAX) <= 0,
+                "expected a suspension from a millisecond to a year, got %s",
+                suspension);
+    }
+
+    /** An offence that an honest key seems to commit in at most 2 % of its observations. Six in a row suspend for 30 days. */
+    public static Offence named(String name) {
+        return new Offence(name, USUAL_TEST, CourtRules.SUSPENSION);
+    }
+
+    /** With another test. Its p0 must bound an honest key's chance of a bad observation, given any history. */
+    public Offence withTest(Cusum other) {
+        return new Offence(name, other, suspension);
+    }
+
+    public Offence withSuspension(Duration other) {
+        return new Offence(name, test, other);
+    }
+
+    /** Adds one observation to the key's score. Report the good ones too, in the order in which they happened. */
+    public void observe(Invocation call, ClientId key, boolean isBad) {
+        call.call(new Observe(this, key, isBad));
+    }
+
+    /**
+     * Convicts a key of something that the service has verified. The key is suspended, and its bond is forfeited.
+     *
+     * @param subject says what was done, in at most 512 characters. The same subject convicts a key once
+     * @param evidence lets others check it
+     */
+    public void prove(Invocation call, ClientId key, String subject, ByteString evidence) {
+        call.call(new Prove(this, key, subject, evidence, Optional.empty()));
+    }
+
+    /** As {@link #prove(Invocation, ClientId, String, ByteString)}, and the bond pays for a damage. */
+    public void prove(Invocation call, ClientId key, String subject, ByteString evidence, Damage damage) {
+        call.call(new Prove(this, key, subject, evidence, Optional.of(damage)));
+    }
+
+    /**
+     * Puts a question to the whole roll, whose answer is one observation. The command's client pays the fee for each seat.
+     *
+     * @param question at most 512 characters. An arbiter upholds it if the key has committed the offence
+     * @param evidence at most {@link CourtLimits#EVIDENCE_BYTES}
+     * @return the number of the case and of its verdict
+     */
+    public long ask(Invocation call, ClientId key, String question, ByteString evidence) {
+        return call.call(new Ask(this, key, question, evidence));
+    }
+
+    /** What a proven offence has cost its victim, in the ledger's unit of value. */
+    public record Damage(ClientId victim, long amount) {
+        public Damage {
+            checkArgument(amount >= 0, "expected a damage of at least 0, got %s", amount);
+        }
+    }
+
+    record Observe(Offence offence, ClientId key, boolean isBad) implements Command<Done> {}
+
+    record Prove(Offence offence, ClientId key, String subject, ByteString evidence, Optional<Damage> damage)
+            implements Command<Done> {
+        Prove {
+            CourtLimits.checkText("a subject", subject);
+        }
+    }
+
+    record Ask(Offence offence, ClientId key, String question, ByteString evidence) implements Command<Long> {
+        Ask {
+            CourtLimits.checkText("a question", question);
+            checkArgument(
+                    evidence.size() <= CourtLimits.EVIDENCE_BYTES,
+                    "expected evidence of at most %s bytes, got %s",
+                    CourtLimits.EVIDENCE_BYTES,
+                    evidence.size());
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package org.kingcobra.court;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The arbiters who sit on a case, and their votes so far.
+ *
+ * @param rollSize how many arbiters could have been drawn
+ * @param errorMillionths the chance of a wrong majority under the court's {@link PanelAssumptions}, rounded up
+ * @param ballots in the order of the draw
+ */
+public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
+    private static final ByteString SEAL_DOMAIN = ByteString.copyFromUtf8("kingcobra sealed vote 1");
+    private static final ByteString LOT_DOMAIN = ByteString.copyFromUtf8("kingcobra panel lot 1");
+
+    /** An arbiter's answer to a claim. */
+    public enum Vote {
+        UPHOLD,
+        REJECT,
+        /** The arbiter cannot judge this matter. The seat still counts against a majority. */
+        ABSTAIN
+    }
+
+    /** One seat. A vote is first sealed, and is revealed only when no further seal is taken. */
+    public record Ballot(ClientId arbiter, Optional<Digest> seal, Optional<Vote> vote) {}
+
+    /**
+     * Draws the arbiters whose hashes with the seed are lowest (rendezvous hashing). Anybody can repeat the draw. An
+     * arbiter who leaves the roll changes no other arbiter's hash, so leaving cannot steer the lot.
+     *
+     * @param round 0 for the first panel, 1 for the appeal
+     */
+    public static List<ClientId> draw(List<ClientId> roll, int seats, Digest seed, int round) {
+        return roll.stream()
+                .map(key -> Map.entry(
+                        Digest.hasher()
+                                .addSized(LOT_DOMAIN)
+                                .add(seed)
+                                .add(round)
+                                .add(key.key())
+                                .digest(),
+                        key))
+                .sorted(Map.Entry.comparingByKey())
+                .limit(seats)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** The commitment to a vote. It binds the arbiter, so a copied seal cannot be opened. The salt must be secret and fresh. */
+    public static Digest seal(ClientId arbiter, Vote vote, Digest salt) {
+        return Digest.hasher()
+                .addSized(SEAL_DOMAIN)
+                .add(arbiter.key())
+                .add(vote.ordinal())
+                .add(salt)
+                .digest();
+    }
+
+    public int seats() {
+        return ballots.size();
+    }
+
+    public Optional<Ballot> ballot(ClientId arbiter) {
+        return ballots.stream().filter(ballot -> ballot.arbiter.equals(arbiter)).findFirst();
+    }
+
+    /** How many revealed votes are this one. */
+    public int count(Vote vote) {
+        return (int) ballots.stream()
+                .filter(ballot -> ballot.vote.equals(Optional.of(vote)))
+                .count();
+    }
+
+    /** The result of the revealed votes. Either side needs a majority of the seats. */
+    public Verdict.Outcome outcome() {
+        if (2 * count(Vote.UPHOLD) > seats()) {
+            return Verdict.Outcome.UPHELD;
+        }
+        return 2 * count(Vote.REJECT) > seats() ? Verdict.Outcome.REJECTED : Verdict.Outcome.UNDECIDED;
+    }
+
+    Panel with(Ballot changed) {
+        return new Panel(
+                rollSize,
+                errorMillionths,
+                ballots.stream()
+                        .map(ballot -> ballot.arbiter.equals(changed.arbiter) ? changed : ballot)
+                        .toList());
+    }
+}

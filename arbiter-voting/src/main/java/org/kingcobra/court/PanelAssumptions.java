@@ -1,0 +1,86 @@
+package org.kingcobra.court;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.math.BigIntegerMath;
+import java.math.BigInteger;
+import org.kingcobra.bft.model.Rational;
+
+/**
+ * The model behind the stated error of a panel. Corrupt arbiters always vote wrongly. Honest ones all vote, and err
+ * independently of each other. Real judges err on the same items, which can make the true error several times as high.
+ *
+ * @param corruptPermille the share of the roll that is corrupt, below 500. The count is rounded down
+ * @param honestErrorPermille the chance that an honest vote is wrong, below 500
+ */
+public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
+    /** A quarter of the roll is corrupt, and 5 % of the honest votes are wrong. */
+    public static final PanelAssumptions USUAL = new PanelAssumptions(250, 50);
+
+    private static final int MILLE = 1_000;
+    private static final Rational APPEAL_ERROR_MAX = Rational.perMille(1);
+
+    /** The search for the size of an appeal ends here, which bounds its time. */
+    private static final int APPEAL_SEATS_MAX = 151;
+
+    public PanelAssumptions {
+        checkArgument(
+                corruptPermille >= 0
+                        && corruptPermille < MILLE / 2
+                        && honestErrorPermille >= 0
+                        && honestErrorPermille < MILLE / 2,
+                "expected shares of 0 to 499 in a thousand, got %s and %s",
+                corruptPermille,
+                honestErrorPermille);
+    }
+
+    /**
+     * The exact chance that a majority of the seats votes wrongly. The corrupt seats are hypergeometric, and the wrong
+     * honest votes are binomial.
+     */
+    public Rational error(int rollSize, int seats) {
+        checkArgument(seats >= 0 && seats <= rollSize, "expected 0 to %s seats, got %s", rollSize, seats);
+        int corrupt = rollSize * corruptPermille / MILLE;
+        int majority = seats / 2 + 1;
+        BigInteger sum = BigInteger.ZERO;
+        for (int k = Math.max(0, seats - (rollSize - corrupt)); k <= Math.min(seats, corrupt); k++) {
+            sum = sum.add(BigIntegerMath.binomial(corrupt, k)
+                    .multiply(BigIntegerMath.binomial(rollSize - corrupt, seats - k))
+                    .multiply(weightOfAtLeast(majority - k, seats - k))
+                    .multiply(BigInteger.valueOf(MILLE).pow(k)));
+        }
+        return new Rational(
+                sum,
+                BigIntegerMath.binomial(rollSize, seats)
+                        .multiply(BigInteger.valueOf(MILLE).pow(seats)));
+    }
+
+    /** The chance of at least this many wrong honest votes, times 1,000 to the power of the honest votes. */
+    private BigInteger weightOfAtLeast(int wrong, int honest) {
+        BigInteger sum = BigInteger.ZERO;
+        BigInteger term = BigInteger.valueOf(MILLE - honestErrorPermille).pow(honest);
+        for (int count = 0; count <= honest; count++) {
+            sum = count >= wrong ? sum.add(term) : sum;
+            term = term.multiply(BigInteger.valueOf((long) honestErrorPermille * (honest - count)))
+                    .divide(BigInteger.valueOf((MILLE - honestErrorPermille) * (count + 1L)));
+        }
+        return sum;
+    }
+
+    /** The least odd number of seats with an error of at most 0.1 %. It is the whole roll if none up to 151 will do. */
+    public int appealSeats(int rollSize) {
+        for (int seats = 1; seats <= Math.min(rollSize, APPEAL_SEATS_MAX); seats += 2) {
+            if (error(rollSize, seats).compareTo(APPEAL_ERROR_MAX) <= 0) {
+                return seats;
+            }
+        }
+        return rollSize;
+    }
+
+    @Override
+    public String toString() {
+        return "at most " + Verdict.percent(corruptPermille * 1_000L)
+                + " of the roll are corrupt, and honest arbiters err independently in "
+                + Verdict.percent(honestErrorPermille * 1_000L) + " of their votes";
+    }
+}

@@ -1,0 +1,302 @@
+package org.kingcobra.court;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.court.CourtCase.Phase;
+import org.kingcobra.court.CourtCommands.Appeal;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.RevealNonce;
+import org.kingcobra.court.CourtCommands.RevealVote;
+import org.kingcobra.court.CourtCommands.SealVote;
+import org.kingcobra.court.DisputeWindows.Trade;
+import org.kingcobra.court.Panel.Ballot;
+import org.kingcobra.court.Scores.Observation;
+import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.request.RequestId;
+
+/**
+ * The steps of a case. Each phase ends when its keys have acted, or at its deadline.
+ *
+ * <ol>
+ *   <li>The buyer disputes, with a fee and the commitment to a nonce.
+ *   <li>The seller concedes, or contests with the same fee and a nonce.
+ *   <li>The buyer reveals its nonce, or loses. Both nonces seed the draw.
+ *   <li>Five arbiters seal their votes, and then reveal them.
+ *   <li>The loser may appeal once, to a panel with an error of at most 0.1 %.
+ * </ol>
+ *
+ * <p>A service's question has no two parties who could seed a lot. So the whole roll votes on it, once.
+ */
+final class Procedure {
+    /** The parts of the court that a case touches. */
+    record Parts(
+            Members members, Availabilities availabilities, Scores scores, Verdicts verdicts, DisputeWindows windows) {}
+
+    /**
+     * @param newestRequested the seller's newest request when its turn began
+     * @param isPresent whether the seller answered a later request in the first half of its turn
+     */
+    private record SellerTurn(long newestRequested, TimerId halfTime, boolean isPresent) {}
+
+    private record HalfTurn(long caseNumber) {}
+
+    private final CourtRules rules;
+    private final Parts court;
+    private final CaseList cases;
+    private final Fees fees;
+    private final Panels panels;
+    private final ServiceMap<Long, Trade> trades;
+    private final ServiceMap<Long, Offence> questions;
+    private final ServiceMap<Long, SellerTurn> sellerTurns;
+    private final ServiceMap<Long, Done> appealsIfAbsent;
+
+    Procedure(Definition service, CourtRules rules, Parts court, CaseList cases, Fees fees) {
+        this.rules = rules;
+        this.court = court;
+        this.cases = cases;
+        this.fees = fees;
+        panels = new Panels(service, rules.assumptions(), court.members);
+        trades = service.map("disputed-trades", Long.class, Trade.class);
+        questions = service.map("questions", Long.class, Offence.class);
+        sellerTurns = service.map("seller-turns", Long.class, SellerTurn.class);
+        appealsIfAbsent = service.map("appeals-if-absent", Long.class, Done.class);
+        service.command(Dispute.class, this::dispute);
+        service.action(Concede.class, this::concede);
+        service.action(Contest.class, this::contest);
+        service.action(RevealNonce.class, this::revealNonce);
+        service.action(SealVote.class, this::sealVote);
+        service.action(RevealVote.class, this::revealVote);
+        service.action(Appeal.class, this::appeal);
+        service.timer(CaseList.PhaseEnd.class, (end, call) -> endPhase(cases.get(end.caseNumber()), call));
+        service.timer(HalfTurn.class, (half, call) -> checkPresence(half.caseNumber));
+    }
+
+    private long dispute(Dispute dispute, Invocation call) {
+        Trade trade = court.windows.takeAsBuyer(dispute.request(), call);
+        CourtCase open = newCase(trade.matter(), Optional.of(trade.request()), dispute.commitment(), call);
+        fees.collect(open, CourtRules.SEATS, call);
+        trades.put(open.number(), trade);
+        beginSellerTurn(open, Phase.ANSWER, call);
+        return open.number();
+    }
+
+    long ask(Offence.Ask ask, Invocation call) {
+        call.require(call.nowMicros() > 0, CourtStatus.AGREED_TIME_UNKNOWN);
+        call.require(cases.size() < CourtLimits.QUESTIONS, CourtStatus.COURT_FULL);
+        Matter matter = new Matter(
+                ask.offence().name(),
+                call.client(),
+                ask.key(),
+                ask.question(),
+                Optional.empty(),
+                ask.evidence(),
+                Optional.empty());
+        CourtCase open =
+                newCase(matter, Optional.empty(), Digest.of(call.ordered().payload()), call);
+        int seats = panels.rollSize(matter);
+        fees.collect(open, seats, call);
+        questions.put(open.number(), ask.offence());
+        convene(open, seats, call);
+        return open.number();
+    }
+
+    private static CourtCase newCase(Matter matter, Optional<RequestId> request, Digest commitment, Invocation call) {
+        return new CourtCase(call.nextId(), matter, request, Phase.ANSWER, call.now(), List.of(commitment), List.of());
+    }
+
+    private void concede(Concede concede, Invocation call) {
+        CourtCase open = cases.takeTurn(concede.caseNumber(), call, Phase.ANSWER, Phase.APPEAL);
+        close(
+                open,
+                open.phase() == Phase.ANSWER ? Outcome.CONCEDED : open.panel().outcome(),
+                call);
+    }
+
+    private void contest(Contest contest, Invocation call) {
+        CourtCase open = cases.takeTurn(contest.caseNumber(), call, Phase.ANSWER);
+        endSellerTurn(open, call);
+        fees.collect(open, CourtRules.SEATS, call);
+        if (contest.appealIfAbsent()) {
+            appealsIfAbsent.put(open.number(), Done.DONE);
+        }
+        cases.begin(open.withNonce(contest.nonce()), Phase.NONCE, call);
+    }
+
+    private void revealNonce(RevealNonce reveal, Invocation call) {
+        CourtCase open = cases.takeTurn(reveal.caseNumber(), call, Phase.NONCE);
+        call.require(CourtCase.commitment(reveal.nonce()).equals(open.lot().get(0)), CourtStatus.SEAL_MISMATCH);
+        convene(open.withNonce(reveal.nonce()), CourtRules.SEATS, call);
+    }
+
+    private void convene(CourtCase open, int seats, Invocation call) {
+        CourtCase drawn = panels.draw(open, seats);
+        if (drawn.panel().seats() == 0) {
+            close(drawn, Outcome.UNDECIDED, call);
+        } else {
+            cases.begin(drawn, Phase.SEAL, call);
+        }
+    }
+
+    private void sealVote(SealVote seal, Invocation call) {
+        CourtCase open = cases.takeTurn(seal.caseNumber(), call, Phase.SEAL);
+        call.require(seal.round() == open.panels().size() - 1, CourtStatus.WRONG_PHASE, "another panel sits");
+        call.require(court.members.standing(call.client()) != Standing.SUSPENDED, CourtStatus.SUSPENDED);
+        vote(open, new Ballot(call.client(), Optional.of(seal.seal()), Optional.empty()), call);
+    }
+
+    private void revealVote(RevealVote reveal, Invocation call) {
+        CourtCase open = cases.takeTurn(reveal.caseNumber(), call, Phase.REVEAL);
+        Optional<Digest> seal = Optional.of(Panel.seal(call.client(), reveal.vote(), reveal.salt()));
+        call.require(open.panel().ballot(call.client()).orElseThrow().seal().equals(seal), CourtStatus.SEAL_MISMATCH);
+        call.require(court.members.standing(call.client()) != Standing.SUSPENDED, CourtStatus.SUSPENDED);
+        court.members.attended(call.client(), call);
+        vote(open, new Ballot(call.client(), seal, Optional.of(reveal.vote())), call);
+    }
+
+    private void vote(CourtCase before, Ballot ballot, Invocation call) {
+        CourtCase open =
+                before.withPanel(before.panels().size() - 1, before.panel().with(ballot));
+        cases.update(open);
+        if (open.awaited().isEmpty()) {
+            endPhase(open, call);
+        }
+    }
+
+    private void appeal(Appeal appeal, Invocation call) {
+        CourtCase open = cases.takeTurn(appeal.caseNumber(), call, Phase.APPEAL);
+        endSellerTurn(open, call);
+        int seats = panels.appealSeats(open.matter());
+        fees.collect(open, seats, call);
+        convene(open, seats, call);
+    }
+
+    private void endPhase(CourtCase open, Invocation call) {
+        switch (open.phase()) {
+            case ANSWER -> close(open, Outcome.DEFAULTED, call);
+            case NONCE -> close(open, Outcome.ABANDONED, call);
+            case SEAL -> endSealing(open, call);
+            case REVEAL -> count(open, call);
+            case APPEAL -> endTimeToAppeal(open, call);
+        }
+    }
+
+    private void endSealing(CourtCase open, Invocation call) {
+        if (open.awaited().size() == open.panel().seats()) {
+            count(open, call);
+        } else {
+            cases.begin(open, Phase.REVEAL, call);
+        }
+    }
+
+    /** There is an appeal only if its panel would be larger. */
+    private void count(CourtCase open, Invocation call) {
+        Panel panel = open.panel();
+        panel.ballots().stream()
+                .filter(ballot -> ballot.vote().isEmpty())
+                .forEach(ballot -> court.members.missedPanel(ballot.arbiter()));
+        if (open.request().isEmpty()
+                || open.panels().size() > 1
+                || panels.appealSeats(open.matter()) <= panel.seats()) {
+            close(open, panel.outcome(), call);
+        } else if (panel.outcome() == Outcome.UPHELD) {
+            beginSellerTurn(open, Phase.APPEAL, call);
+        } else {
+            cases.begin(open, Phase.APPEAL, call);
+        }
+    }
+
+    /** Five seats err too often for the test, so an outage must not cost the seller its appeal. */
+    private void endTimeToAppeal(CourtCase open, Invocation call) {
+        boolean isAbsent =
+                endSellerTurn(open, call).filter(turn -> !turn.isPresent).isPresent();
+        if (isAbsent && appealsIfAbsent.contains(open.number())) {
+            int seats = panels.appealSeats(open.matter());
+            fees.chargeBond(open, seats);
+            convene(open, seats, call);
+        } else {
+            close(open, open.panel().outcome(), call);
+        }
+    }
+
+    private void beginSellerTurn(CourtCase open, Phase phase, Invocation call) {
+        cases.begin(open, phase, call);
+        TimerId halfTime = call.after(rules.responseTime().dividedBy(2), new HalfTurn(open.number()));
+        sellerTurns.put(
+                open.number(),
+                new SellerTurn(
+                        court.availabilities.newestRequested(open.matter().accused()),
+                        halfTime,
+                        /* isPresent= */ false));
+    }
+
+    private void checkPresence(long number) {
+        SellerTurn turn = sellerTurns.get(number).orElseThrow();
+        boolean isPresent =
+                court.availabilities.hasAnsweredAfter(cases.get(number).matter().accused(), turn.newestRequested);
+        sellerTurns.put(number, new SellerTurn(turn.newestRequested, turn.halfTime, isPresent));
+    }
+
+    private Optional<SellerTurn> endSellerTurn(CourtCase open, Invocation call) {
+        Optional<SellerTurn> ended = sellerTurns.remove(open.number());
+        ended.ifPresent(turn -> call.cancel(turn.halfTime));
+        return ended;
+    }
+
+    private void close(CourtCase open, Outcome outcome, Invocation call) {
+        Matter matter = open.matter();
+        boolean isSellerPresent =
+                endSellerTurn(open, call).filter(SellerTurn::isPresent).isPresent();
+        appealsIfAbsent.remove(open.number());
+        cases.remove(open.number(), call);
+        settleFees(open, outcome, call);
+        Verdict.Decision decision =
+                new Verdict.Decision(matter, open.request(), outcome, open.lot(), open.panels(), rules.assumptions());
+        court.verdicts.decided(
+                new Verdict(
+                        open.number(),
+                        call.now(),
+                        matter.accused(),
+                        matter.offence(),
+                        Optional.of(matter.claimant()),
+                        decision),
+                call);
+
+        Observation observation = switch (outcome) {
+            case CONCEDED, UPHELD -> Observation.BAD;
+            case DEFAULTED -> isSellerPresent ? Observation.BAD : Observation.NONE;
+            case REJECTED, ABANDONED -> Observation.GOOD;
+            case UNDECIDED -> Observation.NONE;
+        };
+        trades.remove(open.number())
+                .ifPresent(trade -> court.windows.settle(trade, !outcome.isForClaimant(), observation, call));
+        questions
+                .remove(open.number())
+                .filter(offence -> observation != Observation.NONE)
+                .ifPresent(offence -> court.scores.observe(
+                        new Scores.ScoreKey(matter.accused(), offence, Optional.empty()),
+                        observation == Observation.BAD,
+                        call));
+    }
+
+    /** The asker of a question pays for any answer, so that the arbiters gain nothing by either. */
+    private void settleFees(CourtCase open, Outcome outcome, Invocation call) {
+        Matter matter = open.matter();
+        if (outcome != Outcome.UNDECIDED) {
+            fees.payVoters(
+                    open,
+                    outcome.isForClaimant() && open.request().isPresent() ? matter.accused() : matter.claimant(),
+                    call);
+        }
+        fees.refund(open, matter.claimant(), call);
+        fees.refund(open, matter.accused(), call);
+    }
+}

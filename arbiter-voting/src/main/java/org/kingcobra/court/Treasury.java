@@ -1,0 +1,62 @@
+package org.kingcobra.court;
+
+import java.time.Duration;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.Money;
+
+/**
+ * The court's account in the ledger, which holds bonds and fees. Payments out of it are debts first, and each is paid by a
+ * timer of its own. So no verdict depends on whether the ledger can move a coin at that moment.
+ */
+final class Treasury {
+    private static final ClientId ACCOUNT = Money.account(Court.TAG);
+
+    /** A coin that has moved too often may move again in the ledger's next period. */
+    private static final Duration RETRY = Duration.ofMinutes(2);
+
+    private record DebtDue(ClientId payee) {}
+
+    /** By payee. The debt to the account itself is burnt. */
+    private final ServiceMap<ClientId, Long> debts;
+
+    Treasury(Definition service) {
+        debts = service.map("debts", ClientId.class, Long.class);
+        service.timer(DebtDue.class, this::payOut);
+    }
+
+    /** Takes an amount from the command's client, or refuses as the ledger does. */
+    void collect(long amount, Invocation call) {
+        call.call(new Money.Pay(ACCOUNT, amount));
+    }
+
+    void pay(ClientId payee, long amount, Invocation call) {
+        if (amount > 0) {
+            if (!debts.contains(payee)) {
+                call.after(Duration.ZERO, new DebtDue(payee));
+            }
+            debts.update(payee, 0L, owed -> owed + amount);
+        }
+    }
+
+    void burn(long amount, Invocation call) {
+        pay(ACCOUNT, amount, call);
+    }
+
+    private void payOut(DebtDue due, Invocation call) {
+        long amount = debts.get(due.payee).orElseThrow();
+        try {
+            call.call(due.payee.equals(ACCOUNT) ? new Money.Burn(amount) : new Money.Payout(due.payee, amount));
+            debts.remove(due.payee);
+        } catch (RefusedException notNow) {
+            call.after(RETRY, due);
+        }
+    }
+
+    long owed() {
+        return debts.values().mapToLong(Long::longValue).sum();
+    }
+}

@@ -1,0 +1,150 @@
+package org.kingcobra.court;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.request.RequestId;
+
+/**
+ * The court's finding on one key, with its evidence. The court publishes each verdict as an event, to clients and to
+ * services. A verdict never changes. Members wrote some of its texts and bytes, so escape them before showing them.
+ *
+ * @param at agreed time
+ * @param victim the key that was wronged, or that brought the claim
+ * @param ground exactly one kind of evidence
+ */
+public record Verdict(
+        long number, Instant at, ClientId accused, String offence, Optional<ClientId> victim, Ground ground) {
+    /** A payer has signed a slip for a coin, and has given the coin to somebody else. */
+    public static final String DOUBLE_SPEND = "double spend";
+
+    /** A sensor has signed two readings for one round. */
+    public static final String SENSOR_EQUIVOCATION = "sensor equivocation";
+
+    /** A sensor keeps missing the agreed region in a channel of the authority. */
+    public static final String FALSE_READINGS = "false readings";
+
+    /** Why the court has found as it did. */
+    public sealed interface Ground permits Proof, Alarm, Decision {}
+
+    /**
+     * Code has verified the offence. The accused is suspended, and loses the bond.
+     *
+     * @param subject what the proof is about, such as a coin. One subject convicts once
+     * @param evidence what was verified, or its SHA-256 if it exceeds {@link CourtLimits#EVIDENCE_BYTES}
+     * @param forfeited the bond that this verdict takes
+     * @param compensation what the victim gets of that bond, or of one that was forfeited before
+     */
+    public record Proof(String subject, ByteString evidence, long forfeited, long compensation) implements Ground {}
+
+    /**
+     * A sequential test has reached its threshold. The accused is suspended, and the bond stays locked.
+     *
+     * @param thresholdBits an honest key raises this alarm at most once in 2 to this power observations, on average
+     * @param observed what the test has seen, for people
+     */
+    public record Alarm(int thresholdBits, String observed) implements Ground {}
+
+    /**
+     * A case has ended. That decides who gets the price, and is one observation for the test. It suspends nobody.
+     *
+     * @param lot the seed of the draws, as in {@link CourtCase#lot}
+     * @param panels the last one has decided; none if the case ended before a draw
+     */
+    public record Decision(
+            Matter matter,
+            Optional<RequestId> request,
+            Outcome outcome,
+            List<Digest> lot,
+            List<Panel> panels,
+            PanelAssumptions assumptions)
+            implements Ground {}
+
+    /** How a case has ended. */
+    public enum Outcome {
+        /** The seller has conceded before a panel sat. */
+        CONCEDED,
+        /** The seller has missed its deadline. That is observed only if it served a newer request meanwhile. */
+        DEFAULTED,
+        UPHELD,
+        REJECTED,
+        /** The buyer has not revealed its nonce. */
+        ABANDONED,
+        /** Neither side has a majority of the seats. The fees go back, the seller is paid, and nothing is observed. */
+        UNDECIDED;
+
+        public boolean isForClaimant() {
+            return this == CONCEDED || this == DEFAULTED || this == UPHELD;
+        }
+    }
+
+    public EvidenceClass evidenceClass() {
+        if (ground instanceof Proof) {
+            return EvidenceClass.PROOF;
+        }
+        return ground instanceof Alarm ? EvidenceClass.STATISTICAL : EvidenceClass.TESTIMONY;
+    }
+
+    /** The outcome of a case; empty for a proof or an alarm. */
+    public Optional<Outcome> outcome() {
+        return ground instanceof Decision decision ? Optional.of(decision.outcome) : Optional.empty();
+    }
+
+    /** The evidence and its error, in plain sentences. */
+    public String explanation() {
+        if (ground instanceof Proof proof) {
+            return "Proof of " + offence + ": " + proof.subject + ". "
+                    + (proof.forfeited > 0
+                            ? "The bond of " + proof.forfeited + " is forfeited."
+                            : "There is no bond to take.")
+                    + (proof.compensation > 0 ? " The victim gets " + proof.compensation + "." : "");
+        } else if (ground instanceof Alarm alarm) {
+            return "Statistical alarm for " + offence + ": " + alarm.observed
+                    + ". An honest key raises such an alarm at most once in 2^" + alarm.thresholdBits
+                    + " observations.";
+        }
+        return explanation((Decision) ground);
+    }
+
+    private String explanation(Decision decision) {
+        String claim = "The claim of " + offence + " (" + decision.matter.subject() + ") ";
+        return claim
+                + switch (decision.outcome) {
+                    case CONCEDED -> "is conceded.";
+                    case DEFAULTED -> "stands, because the seller has not answered it in time.";
+                    case ABANDONED -> "fails, because the buyer has not revealed its nonce.";
+                    case UPHELD -> "is upheld" + votes(decision) + error(decision);
+                    case REJECTED -> "is rejected" + votes(decision) + error(decision);
+                    case UNDECIDED -> "is undecided" + votes(decision);
+                };
+    }
+
+    private static String votes(Decision decision) {
+        Panel panel = Iterables.getLast(decision.panels);
+        return (decision.panels.size() > 1 ? " on appeal: " : ": ") + panel.count(Panel.Vote.UPHOLD) + " of "
+                + panel.seats() + " arbiters uphold it, and " + panel.count(Panel.Vote.REJECT) + " reject it.";
+    }
+
+    private static String error(Decision decision) {
+        return " Such a panel errs in at most "
+                + percent(Iterables.getLast(decision.panels).errorMillionths()) + " of its cases, if "
+                + decision.assumptions + ".";
+    }
+
+    /** Three digits, rounded up. */
+    static String percent(long millionths) {
+        return BigDecimal.valueOf(millionths, 4)
+                        .round(new MathContext(3, RoundingMode.UP))
+                        .stripTrailingZeros()
+                        .toPlainString()
+                + " %";
+    }
+}

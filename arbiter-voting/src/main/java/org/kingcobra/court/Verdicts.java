@@ -1,0 +1,196 @@
+package org.kingcobra.court;
+
+import com.google.common.collect.Comparators;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.court.CourtCommands.Lift;
+import org.kingcobra.court.CourtCommands.Lifted;
+import org.kingcobra.court.CourtCommands.ListConvictions;
+import org.kingcobra.court.CourtCommands.ListDecisions;
+import org.kingcobra.court.CourtCommands.ListLifts;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.MemberRecord.Sentence;
+
+/** Passes sentence on a proof or an alarm, and keeps the newest verdicts. */
+final class Verdicts {
+    private final Members members;
+    private final Treasury treasury;
+    private final ServiceMap<Long, Verdict> convictions;
+    private final ServiceMap<Long, Verdict> decisions;
+
+    /** The numbers of the convictions, in two lists, so that keys which cost nothing cannot push out those of members. */
+    private final ServiceMap<Long, Done> ofMembers;
+
+    private final ServiceMap<Long, Done> ofStrangers;
+
+    /** The subjects of the kept proofs. */
+    private final ServiceMap<Digest, Done> proven;
+
+    private final ServiceMap<Long, Lifted> lifts;
+
+    Verdicts(Definition service, ClientId authority, Members members, Treasury treasury) {
+        this.members = members;
+        this.treasury = treasury;
+        convictions = service.map("convictions", Long.class, Verdict.class);
+        decisions = service.map("decisions", Long.class, Verdict.class);
+        ofMembers = service.map("convictions-of-members", Long.class, Done.class);
+        ofStrangers = service.map("convictions-of-strangers", Long.class, Done.class);
+        proven = service.map("proven", Digest.class, Done.class);
+        lifts = service.map("lifts", Long.class, Lifted.class);
+        service.command(Lift.class, (lift, call) -> {
+            call.require(call.client().equals(authority), CourtStatus.NOT_THE_AUTHORITY);
+            return lift(lift, call);
+        });
+        service.query(
+                LookUpVerdict.class,
+                query -> convictions
+                        .get(query.number())
+                        .orElseGet(() -> decisions.require(query.number(), CourtStatus.VERDICT_UNKNOWN)));
+        service.query(ListConvictions.class, query -> page(convictions, query.beforeNumber()));
+        service.query(ListDecisions.class, query -> page(decisions, query.beforeNumber()));
+        service.query(
+                ListLifts.class,
+                query -> lifts.reversed()
+                        .values()
+                        .limit(CourtLimits.LISTED_MEMBERS)
+                        .toList());
+        service.event(Verdict.class);
+        service.event(Lifted.class);
+    }
+
+    private static List<Verdict> page(ServiceMap<Long, Verdict> verdicts, long beforeNumber) {
+        return verdicts.before(beforeNumber)
+                .reversed()
+                .values()
+                .limit(CourtLimits.LISTED_CASES)
+                .toList();
+    }
+
+    /** Convicts on a proof. A key that is under a sentence by proof gets a further verdict only if a victim is paid. */
+    void prove(Offence.Prove charge, Invocation call) {
+        ClientId key = charge.key();
+        String offence = charge.offence().name();
+        Optional<Sentence> earlier = members.sentence(key);
+        long available = members.bond(key) + earlier.map(Sentence::forfeit).orElse(0L);
+        long compensation =
+                Math.min(available, charge.damage().map(Offence.Damage::amount).orElse(0L));
+        boolean isRepeated = compensation == 0
+                && earlier.filter(sentence -> sentence.evidenceClass() == EvidenceClass.PROOF)
+                        .isPresent();
+        Digest subject = subject(key, offence, charge.subject());
+        if (isRepeated || proven.contains(subject)) {
+            return;
+        }
+        proven.put(subject, Done.DONE);
+        long forfeited = members.forfeit(key, call);
+        Optional<ClientId> victim = charge.damage().map(Offence.Damage::victim);
+        victim.ifPresent(payee -> treasury.pay(payee, compensation, call));
+        ByteString evidence = charge.evidence().size() <= CourtLimits.EVIDENCE_BYTES
+                ? charge.evidence()
+                : Digest.of(charge.evidence()).bytes();
+        Verdict.Proof proof = new Verdict.Proof(charge.subject(), evidence, forfeited, compensation);
+        convict(
+                new Verdict(call.nextId(), call.now(), key, offence, victim, proof),
+                charge.offence().suspension(),
+                available - compensation,
+                call);
+    }
+
+    private static Digest subject(ClientId key, String offence, String subject) {
+        return Digest.hasher()
+                .add(key.key())
+                .addSized(ByteString.copyFromUtf8(offence))
+                .addSized(ByteString.copyFromUtf8(subject))
+                .digest();
+    }
+
+    /** Convicts on an alarm, unless the key is under a sentence for the same thing. */
+    void alarm(Scores.ScoreKey score, Verdict.Alarm alarm, Invocation call) {
+        Optional<Sentence> earlier = members.sentence(score.key());
+        String offence = score.offence().name();
+        if (earlier.filter(sentence ->
+                        sentence.offence().equals(offence) && sentence.victim().equals(score.victim()))
+                .isEmpty()) {
+            convict(
+                    new Verdict(call.nextId(), call.now(), score.key(), offence, score.victim(), alarm),
+                    score.offence().suspension(),
+                    earlier.map(Sentence::forfeit).orElse(0L),
+                    call);
+        }
+    }
+
+    /** A sentence never gets shorter, and a proof stays its ground. */
+    private void convict(Verdict verdict, Duration suspension, long forfeit, Invocation call) {
+        Sentence own = new Sentence(
+                verdict.number(),
+                verdict.offence(),
+                verdict.evidenceClass(),
+                verdict.victim(),
+                call.now().plus(suspension),
+                forfeit);
+        Sentence earlier = members.sentence(verdict.accused()).orElse(own);
+        Sentence ground = earlier.evidenceClass() == EvidenceClass.PROOF && own.evidenceClass() != EvidenceClass.PROOF
+                ? earlier
+                : own;
+        Instant until = Comparators.max(own.until(), earlier.until());
+        members.impose(
+                verdict.accused(),
+                new Sentence(
+                        ground.verdict(), ground.offence(), ground.evidenceClass(), ground.victim(), until, forfeit),
+                call);
+
+        boolean isMember = members.contains(verdict.accused());
+        ServiceMap<Long, Done> numbers = isMember ? ofMembers : ofStrangers;
+        convictions.put(verdict.number(), verdict);
+        numbers.put(verdict.number(), Done.DONE);
+        if (numbers.size() > (isMember ? CourtLimits.CONVICTIONS : CourtLimits.CONVICTIONS_OF_STRANGERS)) {
+            forgetOldest(numbers, call);
+        }
+        call.publish(verdict);
+    }
+
+    private void forgetOldest(ServiceMap<Long, Done> numbers, Invocation call) {
+        long number = numbers.first().orElseThrow().getKey();
+        numbers.remove(number);
+        Verdict verdict = convictions.remove(number).orElseThrow();
+        ClientId key = verdict.accused();
+        if (verdict.ground() instanceof Verdict.Proof proof) {
+            proven.remove(subject(key, verdict.offence(), proof.subject()));
+        }
+        if (!members.contains(key)
+                && members.sentence(key)
+                        .filter(sentence -> sentence.verdict() == number)
+                        .isPresent()) {
+            members.endSentence(key, call);
+        }
+    }
+
+    /** Keeps and publishes the verdict of a case. */
+    void decided(Verdict verdict, Invocation call) {
+        if (decisions.size() >= CourtLimits.DECISIONS) {
+            decisions.remove(decisions.first().orElseThrow().getKey());
+        }
+        decisions.put(verdict.number(), verdict);
+        call.publish(verdict);
+    }
+
+    private Lifted lift(Lift lift, Invocation call) {
+        Lifted lifted = new Lifted(lift.key(), members.lift(lift.key(), call).verdict(), call.now(), lift.reason());
+        if (lifts.size() >= CourtLimits.LIFTS) {
+            lifts.remove(lifts.first().orElseThrow().getKey());
+        }
+        lifts.put(call.nextId(), lifted);
+        call.publish(lifted);
+        return lifted;
+    }
+}

@@ -1,0 +1,98 @@
+package org.kingcobra.court.client;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.Attend;
+import org.kingcobra.court.CourtCommands.RevealVote;
+import org.kingcobra.court.CourtCommands.SealVote;
+import org.kingcobra.court.Panel;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.request.internal.Poller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The program of an arbiter: it asks a {@link Judge}, seals the vote, and reveals it. It stores nothing, so it can restart
+ * at any time. Its salts come from its key, and it finds its own vote again by its seal.
+ *
+ * <pre>{@code
+ * Client.Subscription running = new Arbiter(client, identity, matter -> Vote.REJECT).start();
+ * }</pre>
+ */
+public final class Arbiter {
+    private static final Logger LOG = LoggerFactory.getLogger(Arbiter.class);
+
+    private final Client client;
+    private final Digest secret;
+    private final Judge judge;
+    private final Turns turns;
+
+    /** @param identity the client's own */
+    public Arbiter(Client client, Identity identity, Judge judge) {
+        checkArgument(
+                identity.id().equals(client.id()),
+                "expected the identity of %s, got that of %s",
+                client.id(),
+                identity.id());
+        this.client = client;
+        this.secret = Turns.secret(identity);
+        this.judge = judge;
+        turns = new Turns(client, this::move);
+    }
+
+    /** Votes in the background until the subscription is closed. It also attends now, and every hour. */
+    public Client.Subscription start() {
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        new Poller(CompletableFuture.delayedExecutor(1, TimeUnit.HOURS))
+                .now(
+                        stopped,
+                        () -> client.submit(new Attend()).thenAccept(answer -> {
+                            if (!answer.isDone()) {
+                                LOG.warn(
+                                        "The court does not know {} as an arbiter ({}): ask the authority to enrol it",
+                                        client.id(),
+                                        answer.status());
+                            }
+                        }));
+        Client.Subscription voting = turns.start(new Poller());
+        return () -> {
+            voting.close();
+            stopped.complete(null);
+        };
+    }
+
+    /** In place of {@link #start}: takes each turn that is due now, and answers with how many it took. It uses no timer. */
+    public CompletableFuture<Integer> step() {
+        return turns.step();
+    }
+
+    private Optional<Command<Done>> move(CourtCase open) {
+        int round = open.panels().size() - 1;
+        Digest salt = Digest.hasher().add(secret).add(open.seed()).add(round).digest();
+        return switch (open.phase()) {
+            case SEAL ->
+                Optional.of(
+                        new SealVote(open.number(), round, Panel.seal(client.id(), judge.judge(open.matter()), salt)));
+            case REVEAL ->
+                Stream.of(Vote.values())
+                        .filter(vote -> open.panel()
+                                .ballot(client.id())
+                                .orElseThrow()
+                                .seal()
+                                .equals(Optional.of(Panel.seal(client.id(), vote, salt))))
+                        .findFirst()
+                        .map(vote -> new RevealVote(open.number(), vote, salt));
+            case ANSWER, NONCE, APPEAL -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,97 @@
+package org.kingcobra.court.client;
+
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.ListCases;
+import org.kingcobra.court.CourtCommands.ListCitations;
+import org.kingcobra.court.CourtCommands.ListConvictions;
+import org.kingcobra.court.CourtCommands.ListDecisions;
+import org.kingcobra.court.CourtCommands.ListMembers;
+import org.kingcobra.court.CourtCommands.StoredCitation;
+import org.kingcobra.court.CourtLimits;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Verdict;
+
+/**
+ * Reads the court's lists, page by page. Each page is a read of its own, so a list may mix two states of a busy court. Each
+ * method waits, and throws as {@link Client#call} does.
+ */
+public final class CourtReader {
+    private final Client client;
+
+    public CourtReader(Client client) {
+        this.client = client;
+    }
+
+    /** All members, by key. */
+    public List<MemberRecord> members() {
+        return pages(
+                CourtLimits.LISTED_MEMBERS, Integer.MAX_VALUE, last -> new ListMembers(last.map(MemberRecord::key)));
+    }
+
+    /** The oldest open cases. */
+    public List<CourtCase> openCases(int most) {
+        return pages(
+                CourtLimits.LISTED_CASES,
+                most,
+                last -> new ListCases(
+                        Optional.empty(), last.map(CourtCase::number).orElse(0L)));
+    }
+
+    /** The newest verdicts by proof or alarm, newest first. */
+    public List<Verdict> convictions(int most) {
+        return pages(
+                CourtLimits.LISTED_CASES,
+                most,
+                last -> new ListConvictions(last.map(Verdict::number).orElse(Long.MAX_VALUE)));
+    }
+
+    /** The verdicts of the newest cases, newest first. */
+    public List<Verdict> decisions(int most) {
+        return pages(
+                CourtLimits.LISTED_CASES,
+                most,
+                last -> new ListDecisions(last.map(Verdict::number).orElse(Long.MAX_VALUE)));
+    }
+
+    public List<StoredCitation> citations() {
+        return pages(CourtLimits.LISTED_CITATIONS, Integer.MAX_VALUE, ListCitations::new);
+    }
+
+    /** For each buyer that several sellers are convicted of denying: those sellers. This is collusive obstruction. */
+    public static SortedMap<ClientId, SortedSet<ClientId>> obstructions(List<Verdict> convictions) {
+        SortedMap<ClientId, SortedSet<ClientId>> sellersByBuyer = new TreeMap<>();
+        for (Verdict verdict : convictions) {
+            if (verdict.ground() instanceof Verdict.Alarm && verdict.offence().equals(Matter.DENIAL)) {
+                verdict.victim()
+                        .ifPresent(buyer -> sellersByBuyer
+                                .computeIfAbsent(buyer, unused -> new TreeSet<>())
+                                .add(verdict.accused()));
+            }
+        }
+        sellersByBuyer.values().removeIf(sellers -> sellers.size() < 2);
+        return sellersByBuyer;
+    }
+
+    private <T> List<T> pages(int pageSize, int most, Function<Optional<T>, Query<List<T>>> pageAfter) {
+        List<T> all = new ArrayList<>();
+        List<T> page;
+        do {
+            page = client.call(pageAfter.apply(Optional.ofNullable(Iterables.getLast(all, null))));
+            all.addAll(page);
+        } while (page.size() == pageSize && all.size() < most);
+        return List.copyOf(all.subList(0, Math.min(most, all.size())));
+    }
+}

@@ -1,0 +1,23 @@
+package org.kingcobra.court.client;
+
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.Panel.Vote;
+
+/**
+ * An arbiter's judgement. It runs outside the replicas, so it may be slow, ask a person, or use anything else. An
+ * {@link Arbiter} calls it for one matter at a time. If it throws, the arbiter asks again until the deadline.
+ * {@code RequestSchema.judge} makes one from a function of the order and the goods.
+ */
+@FunctionalInterface
+public interface Judge {
+    /** Upholds the claim against the accused, rejects it, or abstains from a matter that this judge does not know. */
+    Vote judge(Matter matter);
+
+    /** A judge that asks the other one wherever this one abstains. */
+    default Judge or(Judge other) {
+        return matter -> {
+            Vote vote = judge(matter);
+            return vote == Vote.ABSTAIN ? other.judge(matter) : vote;
+        };
+    }
+}

@@ -1,0 +1,166 @@
+package org.kingcobra.court.client;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.Appeal;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtCommands.RevealNonce;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.internal.Poller;
+
+/**
+ * The program of a buyer or a seller in disputes. By default it contests each dispute, and appeals each case that it loses.
+ * It stores nothing, so it can restart at any time. {@code TypedMarket.serve} runs one for its seller.
+ *
+ * <pre>{@code
+ * Verdict verdict = new Litigant(client, identity).disputeUntilVerdict(purchase.request().id()).join().orThrow();
+ * }</pre>
+ */
+public final class Litigant {
+    private final Client client;
+    private final Digest secret;
+    private final Policy policy;
+    private final Turns turns;
+
+    /** The choices of a party. Each gets the case at that step. */
+    public interface Policy {
+        /** Never concedes, and always appeals. */
+        Policy DEFAULT = new Policy() {};
+
+        /** Whether a seller gives the price back without a panel. That saves the fee, and is a bad observation. */
+        default boolean concedes(CourtCase open) {
+            return false;
+        }
+
+        /** Whether a loser pays for a larger panel. A seller is also asked before the first, in case it is down afterwards. */
+        default boolean appeals(CourtCase open) {
+            return true;
+        }
+    }
+
+    /** @param identity the client's own. The nonces come from it */
+    public Litigant(Client client, Identity identity) {
+        this(client, identity, Policy.DEFAULT);
+    }
+
+    public Litigant(Client client, Identity identity, Policy policy) {
+        this(client, Turns.secret(identity), policy, matter -> true);
+        checkArgument(
+                identity.id().equals(client.id()),
+                "expected the identity of %s, got that of %s",
+                client.id(),
+                identity.id());
+    }
+
+    private Litigant(Client client, Digest secret, Policy policy, Predicate<Matter> isOwn) {
+        this.client = client;
+        this.secret = secret;
+        this.policy = policy;
+        turns = new Turns(client, open -> isOwn.test(open.matter()) ? move(open) : Optional.empty());
+    }
+
+    /** Defends the client as a seller of one type, until the subscription is closed. A seller's nonces need no key. */
+    public static Client.Subscription defend(Client client, TypeId type, Policy policy, Executor pollTimer) {
+        Predicate<Matter> isOwn =
+                matter -> matter.accused().equals(client.id()) && matter.type().equals(Optional.of(type));
+        return new Litigant(client, new Digest(Identities.nonce()), policy, isOwn).turns.start(new Poller(pollTimer));
+    }
+
+    /** Takes the client's turns in the background, until the subscription is closed. */
+    public Client.Subscription start() {
+        return turns.start(new Poller());
+    }
+
+    /** In place of {@link #start}: takes each turn that is due now, and answers with how many it took. It uses no timer. */
+    public CompletableFuture<Integer> step() {
+        return turns.step();
+    }
+
+    /**
+     * Opens a case, pays the fee, and answers with the case's number. A litigant of this identity must then run, or the
+     * buyer loses. It claims poor goods after a reply, and denial after an expiry.
+     */
+    public CompletableFuture<Answer<Long>> dispute(RequestId request) {
+        return client.submit(new Dispute(request, CourtCase.commitment(buyerNonce(request))));
+    }
+
+    /** As {@link #dispute}, and takes the client's turns until the case has a verdict. That can take several response times. */
+    public CompletableFuture<Answer<Verdict>> disputeUntilVerdict(RequestId request) {
+        return dispute(request)
+                .thenCompose(opened -> opened.value()
+                        .map(this::untilVerdict)
+                        .orElseGet(() -> CompletableFuture.completedFuture(
+                                Answer.refused(opened.status(), opened.explanation()))));
+    }
+
+    /** Takes the client's turns until a case has a verdict. It refuses if the case is neither open nor decided. */
+    public CompletableFuture<Answer<Verdict>> untilVerdict(long caseNumber) {
+        CompletableFuture<Answer<Verdict>> end = new CompletableFuture<>();
+        Client.Subscription verdicts = client.on(Verdict.class, verdict -> {
+            if (verdict.number() == caseNumber) {
+                end.complete(Answer.done(verdict));
+            }
+        });
+        Client.Subscription running = start();
+        new Poller()
+                .now(
+                        end,
+                        () -> client.submit(new LookUpCase(caseNumber))
+                                .thenCompose(open -> open.isDone()
+                                        ? CompletableFuture.completedFuture(null)
+                                        : client.submit(new LookUpVerdict(caseNumber))
+                                                .thenAccept(end::complete)));
+        return end.whenComplete((verdict, failure) -> {
+            verdicts.close();
+            running.close();
+        });
+    }
+
+    private Digest buyerNonce(RequestId request) {
+        return Digest.hasher()
+                .add(secret)
+                .add(RecordCodec.of(RequestId.class).encode(request))
+                .digest();
+    }
+
+    private Optional<Command<Done>> move(CourtCase open) {
+        long number = open.number();
+        return switch (open.phase()) {
+            case ANSWER ->
+                Optional.of(
+                        policy.concedes(open)
+                                ? new Concede(number)
+                                : new Contest(
+                                        number,
+                                        Digest.hasher()
+                                                .add(secret)
+                                                .add(open.seed())
+                                                .digest(),
+                                        policy.appeals(open)));
+            case NONCE ->
+                Optional.of(new RevealNonce(number, buyerNonce(open.request().orElseThrow())));
+            case APPEAL -> Optional.of(policy.appeals(open) ? new Appeal(number) : new Concede(number));
+            case SEAL, REVEAL -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,45 @@
+package org.kingcobra.request;
+
+/**
+ * The terms on which a request type is traded. A seller accepts them by offering the type. Windows and values need a court.
+ *
+ * @param disputeWindowMicros how long the price of a reply stays in escrow, so that the buyer can dispute it; at most
+ *     7 days. With 0 the seller is paid at once, and nothing can be disputed
+ * @param defectPermille the share of an honest seller's trades that may be conceded or upheld as poor, from 1 to 150.
+ *     It must cover honest defects and the errors of panels. This is p0 of the sequential test
+ * @param priceMax the market refuses offers above this price
+ * @param value what a reply is worth, for the notes on parity and cycles; 0 if it is not appraised
+ */
+public record TypeTerms(long disputeWindowMicros, int defectPermille, long priceMax, long value) {
+    /** No dispute window, 2 % of defects, any price, no value. */
+    public static final TypeTerms NONE = new TypeTerms(0, 20, MarketLimits.PRICE_MAX, 0);
+
+    private static final int DEFECT_PERMILLE_MAX = 150;
+
+    public TypeTerms {
+        MarketArguments.timeFrame(disputeWindowMicros);
+        MarketArguments.count("defects in a thousand", defectPermille, DEFECT_PERMILLE_MAX);
+        MarketArguments.price(priceMax);
+        MarketArguments.price(value);
+    }
+
+    public boolean isDisputable() {
+        return disputeWindowMicros > 0;
+    }
+
+    public TypeTerms withDisputeWindowMicros(long micros) {
+        return new TypeTerms(micros, defectPermille, priceMax, value);
+    }
+
+    public TypeTerms withDefectPermille(int permille) {
+        return new TypeTerms(disputeWindowMicros, permille, priceMax, value);
+    }
+
+    public TypeTerms withPriceMax(long highest) {
+        return new TypeTerms(disputeWindowMicros, defectPermille, highest, value);
+    }
+
+    public TypeTerms withValue(long worth) {
+        return new TypeTerms(disputeWindowMicros, defectPermille, priceMax, worth);
+    }
+}

@@ -1,0 +1,257 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.client.Arbiter;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.court.client.Judge;
+import org.kingcobra.court.client.Litigant;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MessageId;
+import org.kingcobra.request.PurchaseOrder;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
+
+/** A ledger, a market and a court in one thread, with the shipped programs of arbiters and parties. */
+final class CourtFixture {
+    static final TypeId GOODS = new TypeId(1);
+    static final long PRICE = 10;
+    static final Duration FRAME = Duration.ofMinutes(10);
+    static final Duration WINDOW = Duration.ofHours(2);
+    static final Duration RESPONSE = Duration.ofHours(1);
+    static final ByteString GOOD = ByteString.copyFromUtf8("good");
+    static final ByteString POOR = ByteString.copyFromUtf8("poor");
+    static final Judge HONEST = matter -> matter.reply().equals(Optional.of(GOOD)) ? Vote.REJECT : Vote.UPHOLD;
+    static final Judge CORRUPT = matter -> HONEST.judge(matter) == Vote.UPHOLD ? Vote.REJECT : Vote.UPHOLD;
+
+    private static final long START_MICROS = 1_800_000_000_000_000L;
+
+    final ServiceHarness harness;
+    final Client authority;
+    final List<Verdict> verdicts = new ArrayList<>();
+
+    /** The programs that run, by key. A test removes one to take it down. */
+    final Map<ClientId, Supplier<CompletableFuture<Integer>>> programs = new TreeMap<>();
+
+    private long messages;
+
+    CourtFixture(List<Judge> judges, Mount... more) {
+        ClientId authorityKey = key("authority");
+        List<ClientId> roll = IntStream.range(0, judges.size())
+                .mapToObj(i -> key("arbiter " + i))
+                .toList();
+        harness = ServiceHarness.with(Stream.concat(
+                        Stream.of(
+                                Ledger.mount(LedgerConfiguration.usual(authorityKey, 1_000_000_000)),
+                                FusionService.MOUNT,
+                                RequestService.mount(authorityKey),
+                                Court.mount(CourtRules.usual(authorityKey, roll))),
+                        Stream.of(more))
+                .toArray(Mount[]::new));
+        authority = harness.client("authority");
+        harness.advanceTo(START_MICROS);
+        authority.on(Verdict.class, verdicts::add);
+        for (int i = 0; i < judges.size(); i++) {
+            Identity identity = ServiceHarness.identity("arbiter " + i);
+            programs.put(identity.id(), new Arbiter(harness.client(identity), identity, judges.get(i))::step);
+        }
+        authority.call(new DefineType(
+                GOODS, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(micros(WINDOW))));
+    }
+
+    /** A roll of honest arbiters, of which the first few are corrupt. */
+    static CourtFixture withRoll(int size, int corrupt, Mount... more) {
+        return new CourtFixture(
+                IntStream.range(0, size)
+                        .mapToObj(i -> i < corrupt ? CORRUPT : HONEST)
+                        .toList(),
+                more);
+    }
+
+    static ClientId key(String name) {
+        return ServiceHarness.identity(name).id();
+    }
+
+    static long micros(Duration duration) {
+        return TimeUnit.MICROSECONDS.convert(duration);
+    }
+
+    /** A participant with a running litigant. */
+    final class Party {
+        final Identity identity;
+        final Client client;
+        final ClientId key;
+        Litigant litigant;
+
+        Party(String name) {
+            identity = ServiceHarness.identity(name);
+            client = harness.client(identity);
+            key = identity.id();
+            litigant = new Litigant(client, identity);
+            start();
+        }
+
+        void start() {
+            programs.put(key, litigant::step);
+        }
+
+        void stop() {
+            programs.remove(key);
+        }
+
+        void follow(Litigant.Policy policy) {
+            litigant = new Litigant(client, identity, policy);
+            start();
+        }
+
+        long balance() {
+            return ledger().balance(key);
+        }
+
+        MemberRecord record() {
+            return client.call(new LookUpMember(key));
+        }
+
+        int points(String offence) {
+            return record().integrity().scores().stream()
+                    .filter(score -> score.offence().equals(offence))
+                    .mapToInt(MemberRecord.Score::points)
+                    .sum();
+        }
+
+        /** Orders with a coin that is minted for it. */
+        RequestId order(Party seller) {
+            return order(GOODS, Optional.of(seller.key), PRICE).id();
+        }
+
+        ServiceRequest order(TypeId type, Optional<ClientId> seller, long price) {
+            CoinId coin = authority.call(new LedgerQueries.NextSerial());
+            authority.call(new Mint(price, 1, key));
+            MessageId id = new MessageId(0, START_MICROS / 1_000, ++messages);
+            return client.call(new PurchaseOrder(
+                    id, type, seller, price, List.of(coin), 0, ByteString.copyFromUtf8("order"), Optional.empty()));
+        }
+
+        RequestId buy(Party seller, ByteString goods) {
+            RequestId request = order(seller);
+            seller.reply(request, goods);
+            return request;
+        }
+
+        void reply(RequestId request, ByteString goods) {
+            client.call(new ReplyToRequest(request, PRICE, goods));
+        }
+
+        long dispute(RequestId request) {
+            return litigant.dispute(request).join().orThrow();
+        }
+    }
+
+    /** A key with this much money, in coins of 100. */
+    Party party(String name, int money) {
+        if (money > 0) {
+            authority.call(new Mint(100, money / 100, key(name)));
+        }
+        return new Party(name);
+    }
+
+    /** A member that offers the goods, and has this much money left. */
+    Party seller(String name, int money) {
+        Party seller = party(name, money + 100);
+        seller.client.call(new Join(name));
+        seller.client.call(new RegisterOffer(GOODS, "goods", PRICE, micros(FRAME), Optional.empty()));
+        return seller;
+    }
+
+    /** Lets the running programs take all their turns, and lets the court pay its debts. */
+    void run() {
+        int taken;
+        do {
+            taken = 0;
+            List<ClientId> awaited = new CourtReader(authority)
+                    .openCases(Integer.MAX_VALUE).stream()
+                            .flatMap(open -> open.awaited().stream())
+                            .distinct()
+                            .toList();
+            for (ClientId key : awaited) {
+                taken += programs.containsKey(key) ? programs.get(key).get().join() : 0;
+            }
+        } while (taken > 0);
+        pass(Duration.ZERO);
+    }
+
+    /** Lets time pass, and then a moment for the payments that this causes. */
+    void pass(Duration duration) {
+        harness.advance(duration.plusMillis(1));
+        harness.advance(Duration.ofMillis(1));
+    }
+
+    Ledger ledger() {
+        return harness.service(Ledger.class);
+    }
+
+    Verdict verdict(long number) {
+        return authority.call(new LookUpVerdict(number));
+    }
+
+    Verdict.Outcome outcome(long number) {
+        return verdict(number).outcome().orElseThrow();
+    }
+
+    CourtCase openCase(long number) {
+        return authority.call(new LookUpCase(number));
+    }
+
+    List<Verdict> convictions() {
+        return verdicts.stream().filter(verdict -> verdict.outcome().isEmpty()).toList();
+    }
+
+    /** The court's account holds exactly what it owes, the ledger's books are right, and the state restores. */
+    void assertSound() {
+        assertEquals(harness.service(Court.class).liabilities(), ledger().balance(Money.account(Court.TAG)));
+        assertEquals(List.of(), ledger().audit());
+        var unused = harness.restoredCopy();
+    }
+
+    static void assertRefused(Enum<?> reason, Client client, Request<?> request) {
+        Answer<?> answer = client.submit(request).join();
+        assertTrue(answer.is(reason), () -> "expected " + reason + ", got " + answer);
+    }
+}

@@ -1,0 +1,305 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.court.CourtFixture.CORRUPT;
+import static org.kingcobra.court.CourtFixture.GOOD;
+import static org.kingcobra.court.CourtFixture.HONEST;
+import static org.kingcobra.court.CourtFixture.POOR;
+import static org.kingcobra.court.CourtFixture.RESPONSE;
+import static org.kingcobra.court.CourtFixture.WINDOW;
+import static org.kingcobra.court.CourtFixture.assertRefused;
+import static org.kingcobra.court.CourtFixture.key;
+import static org.kingcobra.court.CourtFixture.withRoll;
+
+import com.google.common.collect.Iterables;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtCase.Phase;
+import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtCommands.RevealNonce;
+import org.kingcobra.court.CourtCommands.RevealVote;
+import org.kingcobra.court.CourtCommands.SealVote;
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.court.client.Arbiter;
+import org.kingcobra.court.client.Litigant;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestService;
+
+/** The steps of a dispute, and where the price and the fees go at each end. */
+class DisputeTest {
+    private static final Litigant.Policy CONCEDING = new Litigant.Policy() {
+        @Override
+        public boolean concedes(CourtCase open) {
+            return true;
+        }
+    };
+
+    private final CourtFixture court = withRoll(5, 0);
+    private final Party seller = court.seller("seller", 100);
+    private final Party buyer = court.party("buyer", 100);
+
+    @AfterEach
+    void theBooksAreRight() {
+        court.assertSound();
+    }
+
+    @Test
+    void priceWaitsInEscrowUntilTheWindowEnds() {
+        long before = court.harness.sequence();
+        RequestId request = buyer.buy(seller, GOOD);
+        assertEquals(3, court.harness.sequence() - before, "minting, the order and the reply");
+        court.pass(WINDOW.minusSeconds(1));
+        assertEquals(100, seller.balance());
+        assertRefused(
+                MarketStatus.ESCROW_IS_A_REQUESTS, seller.client, new Money.Refund(RequestService.escrow(request)));
+
+        court.pass(Duration.ofSeconds(1));
+        assertEquals(110, seller.balance());
+        assertRefused(CourtStatus.NOT_DISPUTABLE, buyer.client, new Dispute(request, Digest.ZERO));
+    }
+
+    @Test
+    void onlyTheBuyerEndsTheWindowEarly() {
+        RequestId request = buyer.buy(seller, GOOD);
+        assertRefused(CourtStatus.NOT_YOUR_TURN, seller.client, new AcceptGoods(request));
+        buyer.client.call(new AcceptGoods(request));
+        assertEquals(110, seller.balance());
+    }
+
+    @Test
+    void fiveSeatsUpholdAClaimInThirteenCommands() {
+        RequestId request = buyer.buy(seller, POOR);
+        long before = court.harness.sequence();
+        long number = buyer.dispute(request);
+        court.run();
+
+        assertEquals(13 + 2, court.harness.sequence() - before, "and two clock readings");
+        assertEquals(Outcome.UPHELD, court.outcome(number));
+        assertEquals(
+                List.of(110L, 95L, 1L),
+                List.of(buyer.balance(), seller.balance(), court.ledger().balance(key("arbiter 0"))));
+        assertEquals(58, seller.points(Matter.POOR_GOODS));
+        assertEquals(Standing.GOOD, seller.record().standing());
+        assertEquals(
+                "The claim of poor goods (goods) is upheld: 5 of 5 arbiters uphold it, and 0 reject it. Such a panel errs in at most 1.41 %"
+                        + " of its cases, if at most 25 % of the roll are corrupt, and honest arbiters err independently in 5 % of their votes.",
+                court.verdict(number).explanation());
+    }
+
+    @Test
+    void falseClaimCostsTheBuyerTheFeeAndThePrice() {
+        long number = buyer.dispute(buyer.buy(seller, GOOD));
+        court.run();
+        assertEquals(Outcome.REJECTED, court.outcome(number));
+        assertEquals(
+                List.of(95L, 110L, 0), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+    }
+
+    @Test
+    void concessionCostsOnlyThePrice() {
+        seller.follow(CONCEDING);
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        court.run();
+        assertEquals(Outcome.CONCEDED, court.outcome(number));
+        assertEquals(
+                List.of(110L, 100L, 58), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+    }
+
+    @Test
+    void withheldNonceLosesTheCaseAndTheFee() {
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        buyer.stop();
+        court.run();
+        assertRefused(CourtStatus.SEAL_MISMATCH, buyer.client, new RevealNonce(number, Digest.ZERO));
+        court.pass(RESPONSE);
+        assertEquals(Outcome.ABANDONED, court.outcome(number));
+        assertEquals(
+                List.of(95L, 110L, 0), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+    }
+
+    @Test
+    void missedAnswerIsObservedOnlyIfTheSellerServedMeanwhile() {
+        seller.stop();
+        long whileDown = buyer.dispute(buyer.buy(seller, GOOD));
+        court.pass(RESPONSE.minusMinutes(1));
+        buyer.client.call(new AcceptGoods(buyer.buy(seller, GOOD))); // It is back, but too late.
+        court.pass(Duration.ofMinutes(1));
+        assertEquals(Outcome.DEFAULTED, court.outcome(whileDown));
+        assertEquals(List.of(110L, 0), List.of(buyer.balance(), seller.points(Matter.POOR_GOODS)));
+
+        long ignored = buyer.dispute(buyer.buy(seller, POOR));
+        buyer.buy(seller, GOOD);
+        court.pass(RESPONSE);
+        assertEquals(Outcome.DEFAULTED, court.outcome(ignored));
+        assertEquals(58, seller.points(Matter.POOR_GOODS));
+    }
+
+    @Test
+    void claimNeedsAMajorityOfTheSeats() {
+        IntStream.range(0, 3).forEach(i -> court.programs.remove(key("arbiter " + i)));
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        court.run();
+        court.pass(RESPONSE);
+        court.run();
+
+        assertEquals(Outcome.UNDECIDED, court.outcome(number));
+        assertEquals(
+                List.of(100L, 110L, 0), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+        Instant now = court.verdict(number).at();
+        assertEquals(
+                List.of(true, true, true, false, false),
+                IntStream.range(0, 5)
+                        .mapToObj(i -> court.authority
+                                .call(new LookUpMember(key("arbiter " + i)))
+                                .availability()
+                                .attendance()
+                                .orElseThrow()
+                                .isSilent(now))
+                        .toList());
+    }
+
+    @Test
+    void noVoteIsRevealedBeforeAllAreSealedAndACopiedSealNeverOpens() {
+        Client copier = court.harness.client("arbiter 0");
+        Client voter = court.harness.client("arbiter 1");
+        court.programs.remove(copier.id());
+        court.programs.remove(voter.id());
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        court.run();
+        Digest seal = Panel.seal(voter.id(), Vote.UPHOLD, Digest.ZERO);
+        voter.call(new SealVote(number, 0, seal));
+        RevealVote reveal = new RevealVote(number, Vote.UPHOLD, Digest.ZERO);
+        assertRefused(CourtStatus.WRONG_PHASE, voter, reveal);
+        assertRefused(CourtStatus.NOT_YOUR_TURN, voter, new SealVote(number, 0, seal));
+        assertRefused(CourtStatus.NOT_YOUR_TURN, buyer.client, new SealVote(number, 0, seal));
+
+        copier.call(new SealVote(number, 0, seal));
+        assertRefused(CourtStatus.SEAL_MISMATCH, voter, new RevealVote(number, Vote.REJECT, Digest.ZERO));
+        voter.call(reveal);
+        assertRefused(CourtStatus.SEAL_MISMATCH, copier, reveal);
+    }
+
+    @Test
+    void restartedArbiterRevealsWithoutAskingItsJudgeAgain() {
+        Identity identity = ServiceHarness.identity("arbiter 0");
+        court.programs.remove(identity.id());
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        court.run();
+        assertEquals(
+                1,
+                new Arbiter(court.harness.client(identity), identity, HONEST)
+                        .step()
+                        .join());
+        court.programs.put(identity.id(), new Arbiter(court.harness.client(identity), identity, CORRUPT)::step);
+        court.run();
+        assertEquals(
+                5,
+                ((Verdict.Decision) court.verdict(number).ground())
+                        .panels()
+                        .get(0)
+                        .count(Vote.UPHOLD));
+    }
+
+    @Test
+    void sellerWithoutMoneyContestsOnItsBond() {
+        Party poor = court.seller("poor", 0);
+        List<RequestId> bought =
+                Stream.generate(() -> buyer.buy(poor, GOOD)).limit(8).toList();
+        bought.forEach(buyer::dispute);
+        court.programs.get(poor.key).get().join();
+        court.run();
+        assertEquals(
+                List.of(80L, 100L, Standing.GOOD),
+                List.of(poor.balance(), poor.record().bond(), poor.record().standing()));
+
+        Party cheat = court.seller("cheat", 0);
+        buyer.dispute(buyer.buy(cheat, POOR));
+        court.run();
+        assertEquals(
+                List.of(95L, Standing.UNBONDED),
+                List.of(cheat.record().bond(), cheat.record().standing()));
+    }
+
+    @Test
+    void buyerWithoutTheFeeKeepsItsWindow() {
+        Party broke = court.party("broke", 0);
+        RequestId request = broke.buy(seller, POOR);
+        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, broke.client, new Dispute(request, Digest.ZERO));
+        court.party("broke", 100).dispute(request);
+    }
+
+    @Test
+    void savedUpDefectsRaiseNoAlarmButSixInARowDo() {
+        seller.follow(CONCEDING);
+        List<RequestId> defects = new ArrayList<>();
+        for (int trade = 0; trade < 80; trade++) {
+            RequestId request = buyer.buy(seller, trade % 10 == 0 ? POOR : GOOD);
+            if (trade % 10 == 0) {
+                defects.add(request);
+            } else {
+                buyer.client.call(new AcceptGoods(request));
+            }
+        }
+        defects.forEach(buyer::dispute);
+        court.run();
+        assertEquals(List.of(), court.convictions());
+
+        for (int trade = 0; trade < 6; trade++) {
+            assertEquals(Standing.GOOD, seller.record().standing());
+            buyer.dispute(buyer.buy(seller, POOR));
+            court.run();
+        }
+        assertEquals(
+                List.of(Standing.SUSPENDED, 100L),
+                List.of(seller.record().standing(), seller.record().bond()));
+        assertEquals(
+                EvidenceClass.STATISTICAL,
+                Iterables.getOnlyElement(court.convictions()).evidenceClass());
+    }
+
+    @Test
+    void wrongFirstPanelIsOverturnedAlsoWhileTheSellerIsDown() {
+        boolean[] isWrong = {true};
+        CourtFixture large =
+                new CourtFixture(Collections.nCopies(32, matter -> (isWrong[0] ? CORRUPT : HONEST).judge(matter)));
+        Party honest = large.seller("seller", 100);
+        Party rival = large.party("rival", 100);
+        long number = rival.dispute(rival.buy(honest, GOOD));
+        honest.litigant.step().join();
+        honest.stop();
+        large.run();
+        assertEquals(
+                List.of(Phase.APPEAL, List.of(honest.key)),
+                List.of(large.openCase(number).phase(), large.openCase(number).awaited()));
+
+        isWrong[0] = false;
+        large.pass(RESPONSE);
+        assertEquals(23, large.openCase(number).panel().seats());
+        large.run();
+        assertEquals(Outcome.REJECTED, large.outcome(number));
+        assertEquals(
+                List.of(110L, 100L, 95L),
+                List.of(honest.balance(), honest.record().bond(), rival.balance()));
+        large.assertSound();
+    }
+}
