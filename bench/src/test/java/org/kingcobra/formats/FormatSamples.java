@@ -97,7 +97,7 @@ final class FormatSamples {
 
     static List<Message> messages() {
         Message.Propose propose = new Message.Propose(vote(SignedKind.PROPOSE), BATCH);
-        var data = new Message.SignedStopData(vote(1, SignedKind.STOP_DATA, Digest.of(stopData())), stopData());
+        var data = signedStopData();
         return List.of(
                 propose,
                 propose.inlineUpTo(0),
@@ -140,13 +140,19 @@ final class FormatSamples {
                 new LogRecord.Led(SLOT.at(0)),
                 new LogRecord.Entered(SLOT.at(0)),
                 new LogRecord.Executed(SLOT.sequence(), Digest.ZERO, BATCH.digest()),
-                new LogRecord.Decided(DECISION, BATCH));
+                new LogRecord.Decided(DECISION, BATCH),
+                new LogRecord.Entered(new Message.Sync(vote(SignedKind.SYNC), List.of(signedStopData()))));
+    }
+
+    private static Message.SignedStopData signedStopData() {
+        return new Message.SignedStopData(vote(1, SignedKind.STOP_DATA, Digest.of(stopData())), stopData());
     }
 
     static List<Evidence> evidence() {
         return List.of(
                 new Evidence.Equivocation(vote(SignedKind.WRITE), vote(1, SignedKind.WRITE, Digest.ZERO)),
-                new Evidence.ForgedEnvelope(vote(SignedKind.PROPOSE), BATCH, 0));
+                new Evidence.ForgedEnvelope(vote(SignedKind.PROPOSE), BATCH, 0),
+                new Evidence.HiddenLock(vote(SignedKind.ACCEPT), signedStopData()));
     }
 
     static ByteString configurations() {

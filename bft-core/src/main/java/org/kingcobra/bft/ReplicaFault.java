@@ -42,7 +42,9 @@ public record ReplicaFault(
         /** Two votes for different batches at one place in the order: proof by itself. */
         VOTED_TWICE,
         /** As leader it proposed a command that its client has not signed: proof by itself. */
-        PROPOSED_A_FORGERY
+        PROPOSED_A_FORGERY,
+        /** It accepted a batch, and denied that in a later leader change: proof by itself. Only an audit of folders finds it. */
+        HID_A_LOCK
     }
 
     public ReplicaFault {

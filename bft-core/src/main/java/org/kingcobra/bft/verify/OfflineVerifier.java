@@ -138,7 +138,7 @@ public final class OfflineVerifier {
     }
 
     /**
-     * The key that has equivocated or proposed a forged envelope; empty if the bytes prove neither.
+     * The key that has equivocated, hidden a lock or proposed a forged envelope; empty if the bytes prove none of these.
      *
      * @param evidence as {@link org.kingcobra.bft.ReplicaFault#evidence()} holds it
      */

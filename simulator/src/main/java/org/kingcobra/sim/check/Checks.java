@@ -85,6 +85,7 @@ public final class Checks implements Check {
                 .add(new Permanence(reexecution, facts, findings))
                 .add(new Liveness(findings))
                 .add(new Accuracy(asked, facts, findings))
+                .add(new SignedVotes(facts::isAccountable, findings::add))
                 .add(new Completeness(facts, findings))
                 .add(new Blame(facts, findings))
                 .add(new Bounds(facts, findings))

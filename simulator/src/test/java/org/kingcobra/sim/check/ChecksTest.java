@@ -1,6 +1,7 @@
 package org.kingcobra.sim.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -16,8 +19,12 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.Roster;
 import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.StopDataBody;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
@@ -180,6 +187,25 @@ class ChecksTest {
         Vote one = told.vote(1, SignedKind.WRITE, "a");
         told.checks.reported(1, 0, new Evidence.Equivocation(one, told.vote(1, SignedKind.WRITE, "b")));
         told.expect("I10");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHiddenLockOfAnHonestReplicaIsFoundAlthoughNobodyReportsIt(boolean isAcceptFirst) {
+        ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), List.of()));
+        Vote later = told.membership.sign(
+                1,
+                told.replicas.get(1),
+                SignedKind.STOP_DATA,
+                new Slot(0, Told.SLOT.regency() + 1, 0),
+                Digest.of(body));
+        List<Message> pair = List.of(
+                new Message.VoteMessage(told.vote(1, SignedKind.ACCEPT, "a")),
+                new Message.StopData(new Message.SignedStopData(later, body)));
+        told.checks.said(1, 1, pair.get(isAcceptFirst ? 0 : 1));
+        assertFalse(Told.ids(told.checks.violations()).contains("I10"));
+        told.checks.said(2, 1, pair.get(isAcceptFirst ? 1 : 0));
+        assertTrue(Told.ids(told.checks.violations()).contains("I10"));
     }
 
     @Test

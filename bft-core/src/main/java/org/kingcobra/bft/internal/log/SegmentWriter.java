@@ -93,6 +93,8 @@ final class SegmentWriter {
     private Storage.Outcome beginSegment(long newBegin) {
         long next = index + 1;
         List<ByteString> carried = newest.values().stream()
+                .map(entry ->
+                        entry instanceof LogRecord.Entered entered ? new LogRecord.Entered(entered.regency()) : entry)
                 .map(entry -> LogRecordCodec.encode(entry, settings.format()))
                 .toList();
         SegmentHeader header = new SegmentHeader(

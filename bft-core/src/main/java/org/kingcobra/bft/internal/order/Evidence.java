@@ -70,4 +70,34 @@ public sealed interface Evidence {
                     && membership.numbered(proposal.slot().membership()).verifies(proposal);
         }
     }
+
+    /**
+     * An ACCEPT, and the same replica's STOPDATA of a later regency, which denies it (Sheng et al., CCS 2021). A correct replica
+     * logs its lock before it sends an ACCEPT, and reports that lock or something newer in each later STOPDATA.
+     */
+    record HiddenLock(Vote accept, Message.SignedStopData stopData) implements Evidence {
+        @Override
+        public int accused() {
+            return accept.replica();
+        }
+
+        @Override
+        public Slot slot() {
+            return accept.slot();
+        }
+
+        @Override
+        public boolean isSigned(Membership membership) {
+            Slot later = stopData.vote().slot();
+            Membership signers = membership.numbered(slot().membership());
+            return accept.kind() == SignedKind.ACCEPT
+                    && stopData.replica() == accused()
+                    && later.regency() > slot().regency()
+                    && signers.verifies(accept)
+                    && stopData.isSigned(signers, signers.slot(later.regency(), 0))
+                    && MessageCodec.decodeStopData(stopData.body())
+                            .filter(body -> body.omitsLock(slot()))
+                            .isPresent();
+        }
+    }
 }

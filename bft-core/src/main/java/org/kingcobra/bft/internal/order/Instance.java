@@ -140,6 +140,7 @@ final class Instance {
 
     /** A WRITE from before a restart. */
     void recallWrite(Vote write) {
+        startOver(write.slot().membership());
         if (!hasWrittenIn(write.slot().regency())) {
             wrote(write);
             writes.add(write);
@@ -148,6 +149,7 @@ final class Instance {
 
     /** An ACCEPT from before a restart, with its lock. */
     void recallAccept(Vote accept, Certificate by) {
+        startOver(accept.slot().membership());
         if (!hasAcceptedIn(accept.slot().regency())) {
             accepted(accept, by);
             accepts.add(accept);

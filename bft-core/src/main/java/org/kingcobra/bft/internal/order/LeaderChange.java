@@ -89,9 +89,10 @@ final class LeaderChange {
 
     /** STOPDATA proves how far this replica has executed, and lists its decisions and locks after that. */
     void sendStopData() {
-        if (!state.takesPart()) {
+        if (!state.mayVote()) {
             return;
         }
+        state.keepToRegency();
         ByteString body = MessageCodec.encode(ownStopData());
         SignedStopData own = new SignedStopData(state.sign(SignedKind.STOP_DATA, state.slot(0), Digest.of(body)), body);
         if (state.leads()) {
@@ -109,14 +110,18 @@ final class LeaderChange {
             if (instance.sequence <= instances.executed()) {
                 instance.decision().ifPresent(executed::add);
             } else {
-                // A decision of a later membership would make the STOPDATA invalid.
+                // A decision of another membership would make the STOPDATA invalid. It must not hide the lock either.
                 instance.decision()
-                        .or(instance::lock)
-                        .filter(known -> known.slot().membership() == state.membership.id())
+                        .filter(this::isOfThisMembership)
+                        .or(() -> instance.lock().filter(this::isOfThisMembership))
                         .ifPresent(undecided::add);
             }
         }
         return new StopDataBody(instances.stable(), executed, undecided);
+    }
+
+    private boolean isOfThisMembership(Certificate certificate) {
+        return certificate.slot().membership() == state.membership.id();
     }
 
     /** On STOPDATA, if this replica is to start the regency: verify and keep it. On the Q-th valid one: send SYNC. */
@@ -190,7 +195,7 @@ final class LeaderChange {
         }
         SyncChoice choice = SyncChoice.of(bodies);
         regencies.start(sync, choice);
-        state.enter();
+        state.enter(sync);
         bodies.forEach(this::adopt);
         choice.values().forEach(this::choose);
     }

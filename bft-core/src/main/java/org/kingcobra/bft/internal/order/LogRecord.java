@@ -39,8 +39,20 @@ public sealed interface LogRecord {
         }
     }
 
-    /** It is in this regency, as its membership has begun or a SYNC says so: it votes in no lower one, whether or not it asked for it. */
-    record Entered(Slot regency) implements LogRecord {
+    /**
+     * It is in this regency, as its membership has begun or a SYNC says so: it votes in no lower one, whether or not it asked for it.
+     *
+     * @param sync the SYNC that its votes in this regency follow. Only an audit reads it
+     */
+    record Entered(Slot regency, Optional<Message.Sync> sync) implements LogRecord {
+        public Entered(Slot regency) {
+            this(regency, Optional.empty());
+        }
+
+        public Entered(Message.Sync sync) {
+            this(sync.slot(), Optional.of(sync));
+        }
+
         @Override
         public <R> R match(Cases<R> cases) {
             return cases.entered(this);

@@ -42,6 +42,7 @@ public final class LogRecordCodec {
             case STOPPED -> new LogRecord.Stopped(WireParts.vote(entry.getStopped()));
             case LED -> new LogRecord.Led(WireParts.slot(entry.getLed()));
             case ENTERED -> new LogRecord.Entered(WireParts.slot(entry.getEntered()));
+            case ENTERED_BY -> new LogRecord.Entered(WireParts.sync(entry.getEnteredBy()));
             case DECIDED -> decided(entry.getDecided());
             case EXECUTED ->
                 new LogRecord.Executed(
@@ -105,7 +106,9 @@ public final class LogRecordCodec {
 
         @Override
         public LogRecordProto.Builder entered(LogRecord.Entered entry) {
-            return encoded.setEntered(WireParts.encode(entry.regency()));
+            return entry.sync()
+                    .map(sync -> encoded.setEnteredBy(WireParts.encode(sync)))
+                    .orElseGet(() -> encoded.setEntered(WireParts.encode(entry.regency())));
         }
 
         @Override

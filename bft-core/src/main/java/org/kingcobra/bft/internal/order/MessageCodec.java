@@ -13,13 +13,13 @@ import org.kingcobra.bft.internal.wire.EvidenceProto;
 import org.kingcobra.bft.internal.wire.FetchBatchProto;
 import org.kingcobra.bft.internal.wire.ForgedEnvelopeProto;
 import org.kingcobra.bft.internal.wire.FoundBatchProto;
+import org.kingcobra.bft.internal.wire.HiddenLockProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.internal.wire.ProposeDigestsProto;
 import org.kingcobra.bft.internal.wire.ProposeProto;
 import org.kingcobra.bft.internal.wire.StatusProto;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.internal.wire.SuspectProto;
-import org.kingcobra.bft.internal.wire.SyncProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Wire;
@@ -59,12 +59,7 @@ public final class MessageCodec {
             case CAST -> new Message.VoteMessage(WireParts.vote(message.getCast()));
             case STOP -> new Message.Stop(WireParts.vote(message.getStop()));
             case STOP_DATA -> new Message.StopData(WireParts.stopData(message.getStopData()));
-            case SYNC ->
-                new Message.Sync(
-                        WireParts.vote(message.getSync().getVote()),
-                        message.getSync().getProofsList().stream()
-                                .map(WireParts::stopData)
-                                .toList());
+            case SYNC -> WireParts.sync(message.getSync());
             case CHECKPOINT -> new Message.Checkpoint(WireParts.vote(message.getCheckpoint()));
             case STATUS -> status(message.getStatus());
             case PING -> new Message.Ping(message.getPing());
@@ -192,6 +187,10 @@ public final class MessageCodec {
                             .setVote(WireParts.encode(forged.proposal()))
                             .setBatch(WireParts.encode(forged.batch())))
                     .setIndex(forged.index()));
+        } else if (evidence instanceof Evidence.HiddenLock hidden) {
+            encoded.setHiddenLock(HiddenLockProto.newBuilder()
+                    .setAccept(WireParts.encode(hidden.accept()))
+                    .setStopData(WireParts.encode(hidden.stopData())));
         }
         return encoded.build().toByteString();
     }
@@ -217,6 +216,10 @@ public final class MessageCodec {
                         WireParts.batch(
                                 evidence.getForgedEnvelope().getProposal().getBatch()),
                         evidence.getForgedEnvelope().getIndex()));
+            case HIDDEN_LOCK ->
+                Optional.of(new Evidence.HiddenLock(
+                        WireParts.vote(evidence.getHiddenLock().getAccept()),
+                        WireParts.stopData(evidence.getHiddenLock().getStopData())));
             case EVIDENCE_NOT_SET -> Optional.empty();
         };
     }
@@ -266,9 +269,7 @@ public final class MessageCodec {
 
         @Override
         public void sync(Message.Sync message) {
-            SyncProto.Builder sync = SyncProto.newBuilder().setVote(WireParts.encode(message.vote()));
-            message.proofs().forEach(proof -> sync.addProofs(WireParts.encode(proof)));
-            encoded.setSync(sync);
+            encoded.setSync(WireParts.encode(message));
         }
 
         @Override

@@ -123,6 +123,14 @@ final class OrderState {
         return isVoter && roster.holds(me, incarnation);
     }
 
+    /**
+     * Whether it takes part, and has never entered a later membership. It has dropped its locks and promises of earlier ones. A state
+     * from the other branch of a fork can lead back there, and its votes would then convict it (rule 18).
+     */
+    boolean mayVote() {
+        return takesPart() && !past.hasLeft(membership.id());
+    }
+
     /** Whether this incarnation is in the current roster or the next one. */
     boolean isSeated() {
         return roster.holds(me, incarnation)
@@ -147,7 +155,7 @@ final class OrderState {
     /** Whether this replica may propose and vote for it now, under the membership that decides next. */
     boolean isInWindow(long sequence) {
         return !diverged
-                && takesPart()
+                && mayVote()
                 && instances.isInWindow(sequence)
                 && (nextRoster.isEmpty() || sequence < nextRoster.get().firstSequence());
     }
@@ -213,9 +221,6 @@ final class OrderState {
                 .isPresent();
         if (isOver) {
             settle(nextRoster.orElseThrow(), Optional.empty());
-            if (takesPart()) {
-                emit(new Effect.Append(new LogRecord.Entered(slot(0)))); // with the decisions that have led here
-            }
         }
         return isOver;
     }
@@ -234,6 +239,10 @@ final class OrderState {
             firstSequences.put(current.firstSequence(), current.membership());
             pool.startOver();
             accused.clear();
+            if (takesPart() || past.hasAny()) {
+                emit(new Effect.Append(
+                        new LogRecord.Entered(slot(0)))); // after the decisions or the state that have led here
+            }
         }
     }
 
@@ -292,9 +301,19 @@ final class OrderState {
         pool.startOver();
     }
 
-    /** Logs the regency that a SYNC has started. After a restart it must not vote in a lower one. */
-    void enter() {
-        if (takesPart() && past.regency(membership.id()) < regencies.installed()) {
+    /**
+     * Logs the regency that a SYNC has started. After a restart it must not vote in a lower one. The SYNC is logged each time, because
+     * a faulty leader may send another one after a restart.
+     */
+    void enter(Message.Sync sync) {
+        if (takesPart()) {
+            emit(new Effect.Append(new LogRecord.Entered(sync)));
+        }
+    }
+
+    /** Logs the installed regency, unless a record already keeps this replica from voting in a lower one. */
+    void keepToRegency() {
+        if (Math.max(regencies.stopped(), past.regency(membership.id())) < regencies.installed()) {
             emit(new Effect.Append(new LogRecord.Entered(slot(0))));
         }
     }

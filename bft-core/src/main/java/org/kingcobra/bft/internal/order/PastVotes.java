@@ -12,7 +12,19 @@ final class PastVotes implements LogRecord.Cases<Boolean> {
     private final TreeMap<Long, Long> regencies = new TreeMap<>();
     private final TreeMap<Long, Long> led = new TreeMap<>();
 
-    /** Of memberships that nothing leads back to. */
+    private long newestMembership = -1;
+
+    /** Whether it has voted in any membership, or entered one. */
+    boolean hasAny() {
+        return newestMembership >= 0;
+    }
+
+    /** Whether it has entered a later membership than this one. */
+    boolean hasLeft(long membership) {
+        return newestMembership > membership;
+    }
+
+    /** Of memberships that it never votes in again. */
     void forgetBefore(long membership) {
         stops.headMap(membership).clear();
         regencies.headMap(membership).clear();
@@ -47,6 +59,7 @@ final class PastVotes implements LogRecord.Cases<Boolean> {
 
     @Override
     public Boolean stopped(LogRecord.Stopped entry) {
+        newestMembership = Math.max(newestMembership, entry.stop().slot().membership());
         stops.merge(entry.stop().slot().membership(), entry.stop(), PastVotes::later);
         return true;
     }
@@ -75,6 +88,7 @@ final class PastVotes implements LogRecord.Cases<Boolean> {
     }
 
     private void entered(Slot slot) {
+        newestMembership = Math.max(newestMembership, slot.membership());
         regencies.merge(slot.membership(), slot.regency(), Math::max);
     }
 

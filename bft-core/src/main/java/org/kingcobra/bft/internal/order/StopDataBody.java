@@ -22,8 +22,20 @@ public record StopDataBody(Optional<Certificate> stable, List<Certificate> execu
         return stable.map(Certificate::sequence).orElse(0L);
     }
 
+    /**
+     * Whether it denies an ACCEPT in this slot: it has not executed the sequence, and shows neither a decision there nor a lock of
+     * that regency or a later one. Only its claims count, and not whether their signatures are valid.
+     */
+    public boolean omitsLock(Slot accepted) {
+        return executedSequence() < accepted.sequence()
+                && undecided.stream()
+                        .noneMatch(known -> known.sequence() == accepted.sequence()
+                                && (known.kind() == SignedKind.ACCEPT
+                                        || known.slot().regency() >= accepted.regency()));
+    }
+
     /** The last sequence that the sender has executed. */
-    long executedSequence() {
+    public long executedSequence() {
         return executed.isEmpty()
                 ? stableSequence()
                 : executed.get(executed.size() - 1).sequence();

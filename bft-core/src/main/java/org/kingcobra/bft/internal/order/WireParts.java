@@ -10,6 +10,7 @@ import org.kingcobra.bft.internal.wire.BatchProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.SlotProto;
 import org.kingcobra.bft.internal.wire.StopDataProto;
+import org.kingcobra.bft.internal.wire.SyncProto;
 import org.kingcobra.bft.internal.wire.VoteProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
@@ -139,5 +140,17 @@ final class WireParts {
 
     static SignedStopData stopData(StopDataProto data) {
         return new SignedStopData(vote(data.getVote()), data.getBody());
+    }
+
+    static SyncProto encode(Message.Sync sync) {
+        SyncProto.Builder encoded = SyncProto.newBuilder().setVote(encode(sync.vote()));
+        sync.proofs().forEach(proof -> encoded.addProofs(encode(proof)));
+        return encoded.build();
+    }
+
+    static Message.Sync sync(SyncProto sync) {
+        return new Message.Sync(
+                vote(sync.getVote()),
+                sync.getProofsList().stream().map(WireParts::stopData).toList());
     }
 }

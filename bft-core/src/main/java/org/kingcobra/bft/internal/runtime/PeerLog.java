@@ -65,7 +65,9 @@ final class PeerLog {
     static ReplicaFault fault(Evidence evidence, ByteString encoded) {
         ReplicaFault.Kind kind = evidence instanceof Evidence.Equivocation
                 ? ReplicaFault.Kind.VOTED_TWICE
-                : ReplicaFault.Kind.PROPOSED_A_FORGERY;
+                : evidence instanceof Evidence.HiddenLock
+                        ? ReplicaFault.Kind.HID_A_LOCK
+                        : ReplicaFault.Kind.PROPOSED_A_FORGERY;
         return new ReplicaFault(kind, evidence.accused(), encoded);
     }
 

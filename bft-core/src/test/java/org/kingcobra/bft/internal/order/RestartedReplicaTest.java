@@ -99,7 +99,7 @@ class RestartedReplicaTest {
     @Test
     void aRegencyThatASyncStartedIsWrittenDownBeforeTheFirstVoteInIt() {
         List<LogRecord> written = records(hear(2, sync(2)));
-        assertEquals(List.of(new LogRecord.Entered(MEMBERSHIP.slot(2, 0))), written);
+        assertEquals(List.of(new LogRecord.Entered(sync(2))), written);
         assertTrue(votes(propose(2)));
         assertEquals(List.of(), records(hear(2, sync(2))), "it is written down once");
     }
@@ -162,7 +162,7 @@ class RestartedReplicaTest {
     }
 
     @Test
-    void aLeaderWritesDownThatItLeadsAndNothingElse() {
+    void aLeaderWritesDownThatItLeadsAndItsSync() {
         hear(0, stop(0));
         List<Effect> effects = new ArrayList<>(hear(2, stop(2)));
         effects.addAll(hear(0, new Message.StopData(proofs(1).get(0))));
@@ -170,7 +170,12 @@ class RestartedReplicaTest {
         effects.addAll(hear(3, new Message.StopData(proofs(1).get(2))));
         List<LogRecord> written = records(effects);
         assertTrue(written.contains(new LogRecord.Led(MEMBERSHIP.slot(1, 0))), written::toString);
-        assertFalse(written.contains(new LogRecord.Entered(MEMBERSHIP.slot(1, 0))), written::toString);
+        assertEquals(
+                List.of(Optional.of(MEMBERSHIP.slot(1, 0))),
+                written.stream()
+                        .filter(LogRecord.Entered.class::isInstance)
+                        .map(entry -> ((LogRecord.Entered) entry).sync().map(Message.Sync::slot))
+                        .toList());
     }
 
     private static Message stop(int from) {
