@@ -86,7 +86,7 @@ final class SensorInvariants implements Check {
         FusionService service = event.host().service(FusionService.class);
         for (Sensor sensor : config.rules().sensors().subList(0, honest)) {
             Counts counts = service.record(config.channel(), sensor.id()).counts();
-            if (counts.equivocations() + counts.convictions() > 0) {
+            if (counts.equivocations() + counts.alarms() > 0) {
                 add("I10", event, sensor.name() + " is convicted, and was honest: " + counts);
             }
         }

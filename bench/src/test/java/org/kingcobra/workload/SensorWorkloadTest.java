@@ -107,7 +107,7 @@ class SensorWorkloadTest {
                 rounds::toString);
         FusionService service = harness.service(FusionService.class);
         for (int liar = HONEST; liar < SENSORS.size(); liar++) {
-            assertTrue(service.record("room", IDS.get(liar)).counts().convictions() > 0);
+            assertTrue(service.record("room", IDS.get(liar)).counts().alarms() > 0);
             assertTrue(service.record("room", IDS.get(liar)).counts().refused() > 0);
         }
     }

@@ -23,6 +23,7 @@ import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
@@ -104,6 +105,10 @@ public final class FusionCosts {
             .add("get rounds, not there", replica -> {
                 create(replica, SENSORS, CloseRule.BY_OWNER);
                 return often(BOB, new GetRounds("c0", numbers(ROUNDS)));
+            })
+            .add("get sensors", replica -> {
+                create(replica, SENSORS, CloseRule.BY_OWNER);
+                return often(BOB, new GetSensors("c0"));
             })
             .add("get evidence", replica -> {
                 create(replica, SENSORS, CloseRule.BY_OWNER);

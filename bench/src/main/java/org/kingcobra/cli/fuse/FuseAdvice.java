@@ -123,6 +123,21 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
         return Optional.empty();
     }
 
+    /**
+     * The advice for a channel that accuses sensors; empty if the present width is enough for that.
+     *
+     * @param sensors ids by index
+     */
+    Optional<String> alarmLine(AlarmWidth alarms, List<String> sensors, boolean areEnds) {
+        return alarms.widest().map(widest -> {
+            BigDecimal needed = BigDecimal.valueOf(told(widest.widthMissing()), scale.decimals());
+            String width = plain(halfWidthToFuse().orElse(needed).max(needed));
+            return "for accusing, " + (areEnds ? "let every interval grow by at least " : "take at least --half-width ")
+                    + width + ": with less, " + Table.quoted(List.of(sensors.get(widest.sensor())))
+                    + " misses the others often enough for an alarm. If that sensor is faulty, leave it out and ask again";
+        });
+    }
+
     static String plain(BigDecimal number) {
         return number.stripTrailingZeros().toPlainString();
     }

@@ -126,6 +126,7 @@ final class FuseCommand implements Callable<Integer> {
             throws UsageException {
         UnitScale scale = survey.scale(parameters.tau());
         FuseAdvice advice = new FuseAdvice(parameters, scale, file.halfWidth());
+        AlarmWidth alarms = new AlarmWidth(parameters.tau());
         FusedRowPrinter printer = new FusedRowPrinter(spec.commandLine().getOut(), scale, json);
         FusedRow.Sink rows = row -> {
             printer.row(row);
@@ -135,6 +136,7 @@ final class FuseCommand implements Callable<Integer> {
                 new RoundReader(file, survey, options.rules(), parameters.tau(), scale).rounds(roster, this::say);
         RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
             advice.round(round);
+            alarms.round(round);
             fusion.round(round);
         });
         if (local) {
@@ -149,6 +151,7 @@ final class FuseCommand implements Callable<Integer> {
                         .map(length -> "; they report at times of their own: add --every " + length)
                         .orElse("");
         advice.lines(file.areEnds(), together).forEach(this::say);
+        advice.alarmLine(alarms, survey.sensors(), file.areEnds()).ifPresent(this::say);
         return survey.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
     }
 

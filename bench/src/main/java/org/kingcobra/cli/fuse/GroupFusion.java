@@ -23,10 +23,10 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
-import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.SensorReport;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
@@ -122,14 +122,14 @@ final class GroupFusion implements RoundReader.Sink {
     private void fuseWaiting() {
         List<RoundReadings> unique =
                 waiting.stream().filter(RoundReadings::isLabelUnique).toList();
-        Iterator<FusionResult> results = unique.isEmpty() ? Collections.emptyIterator() : fuse(unique);
+        Iterator<ClosedRound> results = unique.isEmpty() ? Collections.emptyIterator() : fuse(unique);
         for (RoundReadings round : waiting) {
             task.rows().row(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round.label()));
         }
         waiting.clear();
     }
 
-    private Iterator<FusionResult> fuse(List<RoundReadings> rounds) {
+    private Iterator<ClosedRound> fuse(List<RoundReadings> rounds) {
         List<CompletableFuture<Answer<List<FusionStatus>>>> submitted = new ArrayList<>();
         for (int sensor = 0; sensor < roster.size(); sensor++) {
             List<Reading> signed = signed(sensor, rounds);
@@ -141,9 +141,9 @@ final class GroupFusion implements RoundReader.Sink {
         List<Long> numbers =
                 LongStream.range(nextRound, nextRound + rounds.size()).boxed().toList();
         nextRound += rounds.size();
-        Map<Long, FusionResult> results = new TreeMap<>();
+        Map<Long, ClosedRound> results = new TreeMap<>();
         for (RoundAnswer answer : done(owner.close(CHANNEL, numbers))) {
-            answer.round().ifPresent(closed -> results.put(closed.round(), closed.result()));
+            answer.round().ifPresent(closed -> results.put(closed.round(), closed));
         }
         if (!results.keySet().containsAll(numbers)) {
             throw new GroupStartException(
@@ -164,19 +164,21 @@ final class GroupFusion implements RoundReader.Sink {
         return signed;
     }
 
-    private FusedRow row(RoundReadings round, FusionResult closed) {
+    private FusedRow row(RoundReadings round, ClosedRound closed) {
         List<SensorReport> reports = round.reports();
         // the file shows more than the order has seen: two readings of one sensor
         boolean contradicts = reports.contains(SensorReport.equivocator());
+        // The channel leaves out alarmed sensors, but a row shows its round by itself.
+        boolean lacksAlarmed = !closed.watch().alarmed().isEmpty();
         return FusedRow.of(
                 round.label(),
                 round.ids(task.sensors()),
-                contradicts
+                contradicts || lacksAlarmed
                         ? BrooksIyengar.fuse(
                                 config.rules().parameters(),
                                 reports,
                                 config.rules().estimator())
-                        : closed);
+                        : closed.result());
     }
 
     private static void expectTaken(FusionStatus status) {

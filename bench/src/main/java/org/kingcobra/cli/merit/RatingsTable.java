@@ -37,16 +37,18 @@ final class RatingsTable {
         private Optional<String> time = Optional.empty();
     }
 
-    /** The columns, in their order in a table without names. */
+    /** A column, with its position in a table without names. */
     private enum Role {
-        RATER("rater|from|source|src|citer"),
-        RATEE("ratee|to|target|dst|cited"),
-        RATING("rating|score|weight|value"),
-        TIME("time|timestamp|date|datetime");
+        RATER(0, "rater|from|source|src|citer"),
+        RATEE(1, "ratee|to|target|dst|cited"),
+        RATING(2, "rating|score|weight|value"),
+        TIME(3, "time|timestamp|date|datetime");
 
+        private final int position;
         private final String usualNames;
 
-        Role(String usualNames) {
+        Role(int position, String usualNames) {
+            this.position = position;
             this.usualNames = usualNames;
         }
     }
@@ -90,7 +92,7 @@ final class RatingsTable {
         return IntStream.range(0, table.header().size())
                 .filter(column -> table.hasNames()
                         ? table.header().get(column).toLowerCase(Locale.ROOT).matches(role.usualNames)
-                        : column == role.ordinal())
+                        : column == role.position)
                 .boxed()
                 .findFirst();
     }

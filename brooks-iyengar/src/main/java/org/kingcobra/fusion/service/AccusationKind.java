@@ -6,7 +6,7 @@ import org.kingcobra.bft.EvidenceClass;
 public enum AccusationKind {
     /** The sensor signed one reading to a receiver and sent the order another: {@link EquivocationProof}. */
     EQUIVOCATION(EvidenceClass.PROOF),
-    /** Readings that meet none of the others, more often than chance explains: {@link org.kingcobra.fusion.ContractSprt}. */
+    /** An alarm: readings miss the others more often than chance explains ({@link ContractScore}, {@link ContractEvidence}). */
     BROKEN_CONTRACT(EvidenceClass.STATISTICAL);
 
     private final EvidenceClass evidenceClass;

@@ -34,7 +34,6 @@ final class Channels {
         state.channels.replace(channel.name(), channel);
         state.channels.use(channel.name(), call);
         state.skipToFirstRound(channel);
-        state.doubts.remove(old.name());
         for (int sensor = 0; sensor < old.sensorCount(); sensor++) {
             SensorKey key = old.key(sensor);
             if (channel.indexOf(key.sensor()).isPresent()) {

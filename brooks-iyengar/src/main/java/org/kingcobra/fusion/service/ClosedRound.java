@@ -10,18 +10,17 @@ import org.kingcobra.fusion.FusionResult;
  */
 public record ClosedRound(String channel, long round, long epoch, FusionResult result, Watch watch) {
     /**
-     * What the owner of the channel should look at. None of it is an accusation.
+     * The state of the sensors after the round, for the owner of the channel.
      *
      * @param drifting sensors that have leaned to one side for a while, by index ({@link org.kingcobra.fusion.DriftCusum})
-     * @param breakingContract sensors that the contract test has convicted and not acquitted since, by index
-     *     ({@link org.kingcobra.fusion.ContractSprt})
-     * @param tauOrWidthIsWrong more than tau sensors are breaking their contract, or those who reported did not agree lately. Then tau is too
-     *     small or the intervals are too narrow for these sensors, and nobody is accused
+     * @param alarmed sensors that counted as silent in this round because of an alarm, by ascending index ({@link ContractScore})
+     * @param tauOrWidthIsWrong more than tau sensors are alarmed, or those that reported in this round did not agree. Then tau is too
+     *     small, or the intervals are too narrow for these sensors. New rules clear all alarms
      */
-    public record Watch(List<Integer> drifting, List<Integer> breakingContract, boolean tauOrWidthIsWrong) {
+    public record Watch(List<Integer> drifting, List<Integer> alarmed, boolean tauOrWidthIsWrong) {
         public Watch {
             drifting = List.copyOf(drifting);
-            breakingContract = List.copyOf(breakingContract);
+            alarmed = List.copyOf(alarmed);
         }
     }
 

@@ -1,6 +1,5 @@
 package org.kingcobra.fusion.service;
 
-import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +30,16 @@ final class EvidenceBook {
     }
 
     /** Keeps the evidence and accuses. */
-    void accuse(SensorKey sensor, AccusationKind kind, long round, ByteString bytes, Invocation call) {
-        evidence.put(new Key(sensor, kind), new SensorEvidence(kind, round, bytes));
-        call.emit(new SensorAccused(sensor.channel(), round, sensor.sensor(), kind, kind.evidenceClass(), bytes));
+    void accuse(Channel channel, SensorKey sensor, SensorEvidence found, Invocation call) {
+        evidence.put(new Key(sensor, found.kind()), found);
+        call.emit(new SensorAccused(
+                channel.name(),
+                channel.config().owner(),
+                found.round(),
+                sensor.sensor(),
+                found.kind(),
+                found.kind().evidenceClass(),
+                found.bytes()));
     }
 
     /** The newest of each kind, proofs first. */

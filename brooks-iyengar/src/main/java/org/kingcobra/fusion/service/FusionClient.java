@@ -13,14 +13,17 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
+import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannels;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
@@ -139,6 +142,16 @@ public final class FusionClient {
     /** What is known about a sensor, and the newest evidence against it. */
     public CompletableFuture<Answer<SensorFile>> evidence(String channel, ClientId sensor) {
         return client.submit(new GetEvidence(channel, sensor));
+    }
+
+    /** The names of all channels, in ascending order. */
+    public CompletableFuture<Answer<List<String>>> channels() {
+        return client.submit(new GetChannels());
+    }
+
+    /** The score and state of each sensor of a channel, with the channel's owner and rules. */
+    public CompletableFuture<Answer<ChannelSensors>> sensors(String channel) {
+        return client.submit(new GetSensors(channel));
     }
 
     /** Subscribes to every round of a channel that closes from now on. */

@@ -73,6 +73,28 @@ public final class FusionRequests {
 
     public record GetEvidence(String channel, ClientId sensor) implements Query<SensorFile> {}
 
+    /** Reads the names of all channels, in ascending order. */
+    public record GetChannels() implements Query<List<String>> {}
+
+    /** Reads the score and state of each sensor of a channel. */
+    public record GetSensors(String channel) implements Query<ChannelSensors> {}
+
+    /**
+     * The sensors of a channel.
+     *
+     * @param nextRound the lowest round that is neither closed nor skipped
+     * @param records one for each sensor of the configuration, in the same order
+     */
+    public record ChannelSensors(FusionConfig config, long nextRound, List<SensorRecord> records) {
+        /** Whether more than tau sensors are alarmed. Then no round fuses until alarms end, or the owner sets new rules. */
+        public boolean isTauExceeded() {
+            return records.stream()
+                            .filter(record -> record.contract().isAlarmed())
+                            .count()
+                    > config.rules().tau();
+        }
+    }
+
     /** One round of a request. The result is present if the status is {@link FusionStatus#ACCEPTED}. */
     public record RoundAnswer(FusionStatus status, Optional<ClosedRound> round) {}
 

@@ -12,10 +12,12 @@ import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannels;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
@@ -27,7 +29,7 @@ import org.kingcobra.fusion.service.Rounds.Deadline;
  * Fuses the readings of sensors in rounds, on the group's one order. Every replica sees one reading for each sensor and round, so a sensor
  * that tells different receivers different things gains nothing. Publishes every {@link ClosedRound} on {@link #topic}, with what the owner
  * of the channel should look at. Accuses a sensor ({@link SensorAccused}) of nothing but telling a receiver something else than the order,
- * and of breaking its contract over several rounds.
+ * and of breaking its contract over several rounds. The latter is an alarm, during which the sensor counts as silent ({@link ContractScore}).
  *
  * <p>A reading belongs to the client whose command submits it, also through another service or a timer. No evidence rests on
  * the envelope of a reading: see {@link EquivocationProof}. {@link FusionRequests} lists the requests.
@@ -65,6 +67,8 @@ public final class FusionService {
         service.query(GetRounds.class, queries::rounds);
         service.query(GetReading.class, readings::counted);
         service.query(GetEvidence.class, queries::evidence);
+        service.query(GetChannels.class, all -> queries.channels());
+        service.query(GetSensors.class, queries::sensors);
         service.event(ClosedRound.class);
         service.event(ChannelRemoved.class);
     }

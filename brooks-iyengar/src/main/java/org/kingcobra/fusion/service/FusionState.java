@@ -57,8 +57,6 @@ final class FusionState {
     final ServiceMap<ReadingKey, KeptReading> readings;
     final ServiceMap<RoundKey, KeptRound> results;
     final EvidenceBook book;
-    /** By channel: in how many more rounds no contract is tested, since tau was wrong. */
-    final ServiceMap<String, Long> doubts;
     /** A workspace; holds nothing between two rounds. */
     final FusionScratch scratch = new FusionScratch(FusionLimits.SENSORS_PER_CHANNEL_MAX);
 
@@ -70,7 +68,6 @@ final class FusionState {
         rounds = service.map("open-rounds", RoundKey.class, OpenRound.class);
         readings = service.map("open-readings", ReadingKey.class, KeptReading.class);
         results = service.map("results", RoundKey.class, KeptRound.class);
-        doubts = service.map("doubts", String.class, Long.class);
         book = new EvidenceBook(service);
         channels = service.leasedMap("channels", String.class, Channel.class, FusionLimits.PLACES, (removed, call) -> {
             removeContents(removed.value(), call);
@@ -98,7 +95,6 @@ final class FusionState {
             book.forget(channel.key(sensor));
         }
         progress.remove(channel.name());
-        doubts.remove(channel.name());
     }
 
     void dropOpenRounds(Channel channel, Invocation call) {

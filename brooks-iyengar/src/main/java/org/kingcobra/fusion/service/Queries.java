@@ -2,11 +2,14 @@ package org.kingcobra.fusion.service;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
@@ -44,6 +47,23 @@ final class Queries {
         SensorKey key = channel.key(channel.requireSensor(query.sensor()));
         state.service.spend(FusionLimits.ANSWER_STEPS);
         return new SensorFile(state.book.record(key), state.book.evidence(key));
+    }
+
+    List<String> channels() {
+        state.service.spend(FusionLimits.ANSWER_STEPS);
+        return state.channels.all().keys().toList();
+    }
+
+    ChannelSensors sensors(GetSensors query) {
+        Channel channel = state.channel(query.channel());
+        state.service.spend(FusionLimits.ruleSteps(channel.sensorCount())
+                + (long) channel.sensorCount() * FusionLimits.LOOK_UP_STEPS);
+        return new ChannelSensors(
+                channel.config(),
+                state.nextRound(channel),
+                IntStream.range(0, channel.sensorCount())
+                        .mapToObj(sensor -> state.book.record(channel.key(sensor)))
+                        .toList());
     }
 
     private Optional<KeptRound> kept(Channel channel, long round) {

@@ -105,11 +105,11 @@ final class Readings {
                 FusionStatus.SIGNATURE_DOES_NOT_VERIFY);
         SensorKey key = new SensorKey(told.channel(), told.sensor());
         state.book.setRecord(key, state.book.record(key).plus(Counts.EQUIVOCATED));
+        EquivocationProof proof = new EquivocationProof(told, ordered.lo(), ordered.hi());
         state.book.accuse(
+                state.channel(told.channel()),
                 key,
-                AccusationKind.EQUIVOCATION,
-                round,
-                new EquivocationProof(told, ordered.lo(), ordered.hi()).encode(),
+                new SensorEvidence(AccusationKind.EQUIVOCATION, round, proof.encode()),
                 call);
     }
 }

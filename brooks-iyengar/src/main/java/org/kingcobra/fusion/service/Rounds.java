@@ -117,14 +117,11 @@ final class Rounds {
                 .map(entry -> new Counted(
                         entry.getKey(), entry.getValue().lo(), entry.getValue().hi()))
                 .toList();
+        ClosedRound.Watch watch = statistics.get().observe(round, readings);
         FusionResult result = KeptRound.fuse(
-                channel.rules().parameters(), counted, channel.rules().estimator(), state.scratch);
-        ClosedRound closed = new ClosedRound(
-                channel.name(),
-                round,
-                channel.config().epoch(),
-                result,
-                statistics.get().observe(round, readings));
+                channel.rules().parameters(), counted, watch, channel.rules().estimator(), state.scratch);
+        ClosedRound closed =
+                new ClosedRound(channel.name(), round, channel.config().epoch(), result, watch);
         KeptRound kept = new KeptRound(closed.withoutRegions(), channel.sensorCount(), counted);
         state.keepResult(channel, kept);
         call.publish(channel.name(), closed);

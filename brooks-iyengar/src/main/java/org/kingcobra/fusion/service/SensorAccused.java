@@ -6,13 +6,15 @@ import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * The fusion service accuses a sensor. While the contract test convicts, each command that closes rounds accuses again, so that
- * no accusation is lost where cases have to wait.
+ * The fusion service accuses a sensor: once for each proof that a receiver shows, and once when an alarm begins. An alarm that makes
+ * more than tau in its channel accuses nobody.
  *
+ * @param owner of the channel, who chose its sensors and tau. An alarm is only as credible as this owner
  * @param evidence an encoded {@link EquivocationProof} or {@link ContractEvidence}, as the kind says
  */
 public record SensorAccused(
         String channel,
+        ClientId owner,
         long round,
         ClientId sensor,
         AccusationKind kind,

@@ -1,10 +1,9 @@
 package org.kingcobra.fusion.service;
 
-import org.kingcobra.fusion.ContractSprt;
 import org.kingcobra.fusion.DriftCusum;
 
 /** What a channel knows about one sensor. None of the counts is made from two others. */
-public record SensorRecord(Counts counts, ContractSprt contract, DriftCusum drift) {
+public record SensorRecord(Counts counts, ContractScore contract, DriftCusum drift) {
     /**
      * How often what happened.
      *
@@ -12,7 +11,7 @@ public record SensorRecord(Counts counts, ContractSprt contract, DriftCusum drif
      * @param omitted rounds that closed without a reading of it
      * @param refused rounds in which its reading broke the channel's limits and did not count
      * @param broken rounds in which its reading met none of the points on which the others agree
-     * @param convictions by the contract test
+     * @param alarms that the contract test has raised
      * @param equivocations proofs that it told a receiver something else than the order
      * @param informationPermilleSum of every round compared the width of the agreed bounds in thousandths of the reading's: close to 0 on
      *     average for a sensor whose intervals are too wide to say anything
@@ -22,13 +21,13 @@ public record SensorRecord(Counts counts, ContractSprt contract, DriftCusum drif
             long omitted,
             long refused,
             long broken,
-            long convictions,
+            long alarms,
             long equivocations,
             long informationPermilleSum) {
         static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, 0);
         static final Counts OMITTED = new Counts(0, 1, 0, 0, 0, 0, 0);
         static final Counts REFUSED = new Counts(0, 0, 1, 0, 0, 0, 0);
-        static final Counts CONVICTED = new Counts(0, 0, 0, 0, 1, 0, 0);
+        static final Counts ALARMED = new Counts(0, 0, 0, 0, 1, 0, 0);
         static final Counts EQUIVOCATED = new Counts(0, 0, 0, 0, 0, 1, 0);
 
         static Counts compared(boolean isBroken, long informationPermille) {
@@ -41,13 +40,13 @@ public record SensorRecord(Counts counts, ContractSprt contract, DriftCusum drif
                     omitted + more.omitted,
                     refused + more.refused,
                     broken + more.broken,
-                    convictions + more.convictions,
+                    alarms + more.alarms,
                     equivocations + more.equivocations,
                     Math.addExact(informationPermilleSum, more.informationPermilleSum));
         }
     }
 
-    static final SensorRecord NEW = new SensorRecord(Counts.NONE, ContractSprt.start(), DriftCusum.start());
+    static final SensorRecord NEW = new SensorRecord(Counts.NONE, ContractScore.START, DriftCusum.start());
 
     SensorRecord plus(Counts more) {
         return new SensorRecord(counts.plus(more), contract, drift);
@@ -55,6 +54,6 @@ public record SensorRecord(Counts counts, ContractSprt contract, DriftCusum drif
 
     /** With the same counts, and tests that have seen nothing yet. */
     SensorRecord untested() {
-        return new SensorRecord(counts, ContractSprt.start(), DriftCusum.start());
+        return new SensorRecord(counts, ContractScore.START, DriftCusum.start());
     }
 }

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.fusion.ContractSprt;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
@@ -20,32 +19,24 @@ import org.kingcobra.fusion.service.FusionState.KeptReading;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /**
- * What the rounds that one command closes say about the sensors of their channel. Only the contract test accuses.
+ * Scores the sensors of a channel in the rounds that one command closes. Only the contract test raises alarms.
  *
- * <p>A sensor is compared with those who reported, not with all: a point counts for the others if at most tau of the readings that came
- * exclude it. So the accusation is sound whichever sensors are missing. An owner cannot bring it about by closing a round early, or
- * by setting limits that honest sensors cannot keep.
+ * <p>A sensor is compared with those that reported, alarmed or not: a point qualifies if at most tau of their readings exclude it.
+ * So an alarm is sound whichever sensors are missing. An owner cannot cause one by closing a round early, or by setting limits that
+ * honest sensors cannot keep.
  *
- * <p>A round on which those who reported do not agree proves that more than tau sensors are off. Then nothing speaks against any of them,
- * and the tests start anew after {@link #DOUBT_ROUNDS} rounds without such a proof.
+ * <p>A round in which no point qualifies proves that more than tau sensors are off, but not which. It changes no score.
  */
 final class SensorStatistics {
-    /** As many as an honest sensor needs to be acquitted. */
-    static final int DOUBT_ROUNDS = 45;
-
     private static final long PERMILLE = 1_000;
 
-    private final FusionState state;
     private final EvidenceBook book;
     private final Channel channel;
     private final FusionScratch scratch;
     private final List<SensorRecord> records = new ArrayList<>();
-    private final SortedMap<Integer, ContractEvidence> accused = new TreeMap<>();
-    private long doubt;
+    private final List<Map.Entry<Integer, ContractEvidence>> accused = new ArrayList<>();
 
     SensorStatistics(FusionState state, Channel channel) {
-        this.state = state;
-        this.doubt = state.doubts.getOrDefault(channel.name(), 0L);
         this.book = state.book;
         this.channel = channel;
         this.scratch = state.scratch;
@@ -59,13 +50,7 @@ final class SensorStatistics {
         int reported =
                 (int) readings.values().stream().filter(KeptReading::counts).count();
         Outcome agreement = fuseReported(reported, readings.values());
-        if (agreement == Outcome.NO_QUORUM) {
-            doubt = DOUBT_ROUNDS;
-            accused.clear();
-            records.replaceAll(SensorRecord::untested);
-        } else if (agreement == Outcome.FUSED && doubt > 0) {
-            doubt--;
-        }
+        SortedMap<Integer, ContractEvidence> raised = new TreeMap<>();
         for (int sensor = 0; sensor < records.size(); sensor++) {
             KeptReading reading = readings.get(sensor);
             if (reading == null) {
@@ -76,15 +61,21 @@ final class SensorStatistics {
                 add(sensor, Counts.REFUSED);
             }
             if (agreement == Outcome.FUSED && Interval.check(reading.lo(), reading.hi()) == Interval.Status.LEGAL) {
-                compare(sensor, round, new Interval(reading.lo(), reading.hi()), reported);
+                Interval interval = new Interval(reading.lo(), reading.hi());
+                if (compare(sensor, interval)) {
+                    raised.put(sensor, evidence(sensor, round, interval, reported));
+                }
             }
         }
-        List<Integer> breaking = matching(record -> record.contract().hasConvicted());
-        boolean tooMany = breaking.size() > channel.rules().tau();
-        if (tooMany) {
-            accused.clear();
+        List<Integer> alarmed = matching(record -> record.contract().isAlarmed());
+        boolean isTauExceeded = alarmed.size() > channel.rules().tau();
+        if (!isTauExceeded) {
+            raised.forEach((sensor, evidence) -> accused.add(Map.entry(sensor, evidence)));
         }
-        return new Watch(matching(record -> record.drift().isDrifting()), breaking, tooMany || doubt > 0);
+        return new Watch(
+                matching(record -> record.drift().isDrifting()),
+                alarmed,
+                isTauExceeded || agreement == Outcome.NO_QUORUM);
     }
 
     /** Leaves in the scratch what those who reported agree on; too few if tau is no less than half of them. */
@@ -106,33 +97,34 @@ final class SensorStatistics {
         return scratch.fuse(new FusionParameters(reported, tau), lows, highs, reported, Estimator.BOUNDS_MIDPOINT);
     }
 
-    private void compare(int sensor, long round, Interval reading, int reported) {
+    /** Compares a reading with the regions in the scratch. Returns whether that raises an alarm. */
+    private boolean compare(int sensor, Interval reading) {
         SensorRecord before = records.get(sensor);
         Interval others = new Interval(scratch.boundLo(), scratch.boundHi());
         boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());
-        ContractSprt contract =
-                doubt > 0 ? before.contract() : before.contract().next(isBroken);
+        ContractScore contract = before.contract().next(isBroken);
         // the fault-tolerant interval moves no further than honest readings do; the published estimate can be dragged
         Interval middle = new Interval(scratch.faultTolerantLo(), scratch.faultTolerantHi());
         records.set(
                 sensor,
                 new SensorRecord(before.counts(), contract, before.drift().next(reading, middle))
                         .plus(Counts.compared(isBroken, information(others, reading))));
-        if (contract.isConvicting()) {
-            accused.put(
-                    sensor,
-                    new ContractEvidence(
-                            channel.name(),
-                            round,
-                            reading,
-                            others,
-                            reported,
-                            channel.rules().tau(),
-                            contract.logRatioMicros()));
-            if (!before.contract().isConvicting()) {
-                add(sensor, Counts.CONVICTED);
-            }
+        boolean isRaised = contract.isAlarmed() && !before.contract().isAlarmed();
+        if (isRaised) {
+            add(sensor, Counts.ALARMED);
         }
+        return isRaised;
+    }
+
+    private ContractEvidence evidence(int sensor, long round, Interval reading, int reported) {
+        return new ContractEvidence(
+                channel.name(),
+                round,
+                reading,
+                new Interval(scratch.boundLo(), scratch.boundHi()),
+                reported,
+                channel.rules().tau(),
+                records.get(sensor).contract().score());
     }
 
     private static long information(Interval bounds, Interval reading) {
@@ -155,17 +147,18 @@ final class SensorStatistics {
                 .toList();
     }
 
-    /** Keeps what was found, and accuses: each sensor once, of the last round that convicts it. */
+    /** Keeps the records, and accuses once for each alarm that was raised. */
     void end(Invocation call) {
-        if (doubt > 0) {
-            state.doubts.put(channel.name(), doubt);
-        } else {
-            state.doubts.remove(channel.name());
-        }
         for (int sensor = 0; sensor < records.size(); sensor++) {
             book.setRecord(channel.key(sensor), records.get(sensor));
         }
-        accused.forEach((sensor, evidence) -> book.accuse(
-                channel.key(sensor), AccusationKind.BROKEN_CONTRACT, evidence.round(), evidence.encode(), call));
+        for (Map.Entry<Integer, ContractEvidence> alarm : accused) {
+            ContractEvidence evidence = alarm.getValue();
+            book.accuse(
+                    channel,
+                    channel.key(alarm.getKey()),
+                    new SensorEvidence(AccusationKind.BROKEN_CONTRACT, evidence.round(), evidence.encode()),
+                    call);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package org.kingcobra.fusion.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
@@ -18,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.fusion.ContractSprt;
+import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
@@ -51,44 +53,74 @@ class EvidenceTest {
         assertEquals(1, rig.accused.size());
         SensorAccused accused = rig.accused.get(0);
         assertEquals(sensor(4).id(), accused.sensor());
+        assertEquals(ROOM, accused.channel());
+        assertEquals(OWNER.id(), accused.owner());
         assertEquals(AccusationKind.BROKEN_CONTRACT, accused.kind());
         assertEquals(EvidenceClass.STATISTICAL, accused.evidenceClass());
         assertEquals(
-                Optional.of(new ContractEvidence(
-                        ROOM, 3, new Interval(300, 310), new Interval(12, 20), 4, 1, 4 * ContractSprt.BROKEN_MICROS)),
+                Optional.of(new ContractEvidence(ROOM, 3, new Interval(300, 310), new Interval(12, 20), 4, 1, 4 * 83)),
                 ContractEvidence.decode(accused.evidence()));
-        assertEquals(1, rig.record(4).counts().convictions());
+        assertEquals(1, rig.record(4).counts().alarms());
         assertEquals(0, rig.record(1).counts().broken());
     }
 
     @Test
-    void afterTheLongestGoodTimeSixRoundsConvict() {
-        rounds(0, 44, GOOD); // one more would acquit, and start the test anew
-        assertEquals(44 * ContractSprt.KEPT_MICROS, rig.record(4).contract().logRatioMicros());
-        rounds(44, 49, OFF);
+    void aLongGoodTimeEarnsNoCredit() {
+        rounds(0, 44, GOOD);
+        rounds(44, 47, OFF);
         assertEquals(List.of(), rig.accused);
-        round(49, OFF);
+        round(47, OFF);
         assertEquals(1, rig.accused.size());
     }
 
-    /** The arbiters may be busy or have no place for the case, so what speaks against the sensor does not end with the first accusation. */
     @Test
-    void aSensorThatStaysOffIsAccusedInEveryRoundAndConvictedOnce() {
+    void aSensorThatStaysOffIsAccusedOnce() {
         rounds(0, 20, OFF);
-        assertEquals(17, rig.accused.size());
-        assertEquals(1, rig.record(4).counts().convictions());
-        assertEquals(List.of(3), rig.watch(19).breakingContract());
+        assertEquals(1, rig.accused.size());
+        assertEquals(1, rig.record(4).counts().alarms());
+        assertEquals(List.of(3), rig.watch(19).alarmed());
+    }
+
+    /** The others agree on [12, 20]. With the last sensor's reading, three agree from 11 on. */
+    @Test
+    void anAlarmedSensorCountsAsSilentUntilItsScoreIsZero() {
+        rounds(0, 4, OFF);
+        rounds(4, 4 + 111, GOOD); // 332 sixteenths of a bit fall by 3 a round
+        for (int round : new int[] {4, 113}) {
+            assertEquals(List.of(3), rig.watch(round).alarmed());
+            assertEquals(3, rig.fused(round).present());
+            assertEquals(new Interval(12, 20), rig.fused(round).bounds());
+            assertEquals(rig.fused(round), rig.published().get(round).result());
+        }
+        assertEquals(List.of(), rig.watch(114).alarmed());
+        assertEquals(new Interval(11, 20), rig.fused(114).bounds());
+        rounds(115, 119, OFF);
+        assertEquals(
+                List.of(3L, 118L),
+                rig.accused.stream().map(SensorAccused::round).toList());
     }
 
     @Test
-    void aSensorThatWasPutRightIsAccusedNoMoreAndAcquittedByTheNextTest() {
-        rounds(0, 4, OFF);
-        round(4, GOOD);
-        rounds(5, 8, OFF);
-        assertEquals(1, rig.accused.size());
-        rounds(8, 200, GOOD);
-        assertEquals(List.of(3), rig.watch(8).breakingContract());
-        assertEquals(List.of(), rig.watch(199).breakingContract());
+    void anAlarmDoesNotShieldASensorFromProof() {
+        rounds(0, 5, OFF);
+        assertTrue(rig.show(STRANGER, rig.told(4, STRANGER, new Reading(4, 10, 20)))
+                .isDone());
+        assertEquals(AccusationKind.EQUIVOCATION, rig.accused.get(1).kind());
+        assertEquals(OWNER.id(), rig.accused.get(1).owner());
+    }
+
+    @Test
+    void anybodyReadsTheScoreAndStateOfEachSensor() {
+        rounds(0, 5, OFF);
+        FusionClient reader = rig.client(STRANGER);
+        assertEquals(List.of(ROOM), reader.channels().join().orThrow());
+        ChannelSensors sensors = reader.sensors(ROOM).join().orThrow();
+        assertEquals(new ChannelSensors(rig.config(), 5, sensors.records()), sensors);
+        assertEquals(
+                List.of(ContractScore.START, ContractScore.START, ContractScore.START, new ContractScore(415, true)),
+                sensors.records().stream().map(SensorRecord::contract).toList());
+        assertFalse(sensors.isTauExceeded());
+        assertTrue(reader.sensors("nowhere").join().is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test
@@ -96,7 +128,7 @@ class EvidenceTest {
         LongStream.range(0, 10).forEach(round -> rig.submitAll(round, GOOD, GOOD, GOOD, OFF));
         rig.close(LongStream.range(0, 10).boxed().toArray(Long[]::new));
         assertEquals(1, rig.accused.size());
-        assertEquals(9, rig.accused.get(0).round());
+        assertEquals(3, rig.accused.get(0).round());
     }
 
     /** Limits say what counts; only the truth says what is held against a sensor. */
@@ -181,34 +213,40 @@ class EvidenceTest {
 
     /** Two pairs that each agree on something, in turn: every sensor looks faulty to the others, and tau says that one may be. */
     @Test
-    void moreConvictionsThanTauAreAWrongTauAndAccuseNobody() {
+    void moreAlarmsThanTauAreAWrongTauAndAccuseNobody() {
         for (long round = 0; round < 30; round++) {
             boolean even = round / 6 % 2 == 0;
             rig.submitAll(round, GOOD, GOOD, even ? GOOD : OFF, even ? OFF : GOOD);
             rig.close(round);
         }
-        assertEquals(false, rig.watch(9).breakingContract().isEmpty());
-        assertEquals(List.of(2, 3), rig.watch(29).breakingContract());
+        assertEquals(List.of(3), rig.watch(8).alarmed());
+        assertFalse(rig.watch(8).tauOrWidthIsWrong());
+        assertEquals(List.of(2, 3), rig.watch(29).alarmed());
         assertTrue(rig.watch(29).tauOrWidthIsWrong());
         assertTrue(rig.accused.stream()
                 .allMatch(accused -> accused.sensor().equals(sensor(4).id())));
         int before = rig.accused.size();
         rounds(30, 40, OFF);
         assertEquals(before, rig.accused.size());
+        assertEquals(Outcome.TOO_FEW_READINGS, rig.published().get(39).result().outcome());
+        assertTrue(rig.client(OWNER).sensors(ROOM).join().orThrow().isTauExceeded());
+        rig.reconfigure(rules(4, 1));
+        round(40, GOOD);
+        assertEquals(4, rig.fused(40).present());
     }
 
+    /** Otherwise each glitch of a good sensor would wipe the score of a faulty one. */
     @Test
-    void aRoundOnWhichNobodyAgreesProvesAWrongTauAndNothingSpeaksAgainstASensorForAWhile() {
+    void aRoundOnWhichNobodyAgreesWarnsTheOwnerAndChangesNoScore() {
         rounds(0, 3, OFF);
         rig.submitAll(3, GOOD, GOOD, OFF, interval(600, 610));
         rig.close(3L);
-        rounds(4, 4 + SensorStatistics.DOUBT_ROUNDS - 1, OFF);
-        assertTrue(rig.watch(3 + SensorStatistics.DOUBT_ROUNDS - 1).tauOrWidthIsWrong());
+        assertTrue(rig.watch(3).tauOrWidthIsWrong());
+        assertEquals(new ContractScore(3 * 83, false), rig.record(4).contract());
+        assertEquals(ContractScore.START, rig.record(3).contract());
         assertEquals(List.of(), rig.accused);
-        rounds(3 + SensorStatistics.DOUBT_ROUNDS, 6 + SensorStatistics.DOUBT_ROUNDS, OFF);
-        assertEquals(false, rig.watch(5 + SensorStatistics.DOUBT_ROUNDS).tauOrWidthIsWrong());
-        assertEquals(List.of(), rig.accused);
-        round(6 + SensorStatistics.DOUBT_ROUNDS, OFF);
+        round(4, OFF);
+        assertFalse(rig.watch(4).tauOrWidthIsWrong());
         assertEquals(1, rig.accused.size());
     }
 
@@ -220,7 +258,7 @@ class EvidenceTest {
         }
         assertEquals(50, rig.record(4).counts().omitted());
         assertEquals(0, rig.record(4).counts().compared());
-        assertEquals(ContractSprt.start(), rig.record(4).contract());
+        assertEquals(ContractScore.START, rig.record(4).contract());
         assertEquals(List.of(), rig.accused);
     }
 

@@ -22,11 +22,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
@@ -126,13 +129,13 @@ class HonestSensorsTest {
         }
     }
 
-    /** 144 rounds of 50 thermometers in one laboratory, in tenths of a degree. */
+    /** 144 rounds of 50 thermometers in one laboratory, in hundredths of a degree. */
     @Test
     void realThermometersThatNeverBrokeTheContractAreNotConvicted() throws IOException {
-        List<Map<Integer, Interval>> rounds = thermometers(40);
+        List<Map<Integer, Interval>> rounds = thermometers(400);
         int sensors = 50;
         int tau = 16;
-        FusionRig rig = FusionRig.of(rules(sensors, tau));
+        FusionRig rig = FusionRig.of(rules(sensors, tau).with(ReadingLimits.ANY));
         Set<Integer> broke = new TreeSet<>();
         Set<Integer> drifted = new TreeSet<>();
         for (int round = 0; round < rounds.size(); round++) {
@@ -142,21 +145,8 @@ class HonestSensorsTest {
                 }
             }
         }
-        int together = rounds.size() / 2;
-        for (int first = 0; first < rounds.size(); first += together) {
-            for (int number = 1; number <= sensors; number++) {
-                List<Reading> readings = new ArrayList<>();
-                for (int round = first; round < first + together; round++) {
-                    Interval reading = Objects.requireNonNull(rounds.get(round).get(number));
-                    readings.add(new Reading(round, reading.lo(), reading.hi()));
-                }
-                assertAccepted(rig.submit(number, readings.toArray(Reading[]::new)));
-            }
-            for (long round = first; round < first + together; round++) {
-                rig.close(round);
-                rig.watch(round).drifting().forEach(sensor -> drifted.add(sensor + 1));
-            }
-        }
+        replay(rounds, rig);
+        rig.published().forEach(round -> round.watch().drifting().forEach(sensor -> drifted.add(sensor + 1)));
         Set<Integer> convicted = rig.accused.stream()
                 .map(accused -> rig.config().rules().sensors().stream()
                                 .map(Sensor::id)
@@ -165,10 +155,48 @@ class HonestSensorsTest {
                         + 1)
                 .collect(Collectors.toCollection(TreeSet::new));
         assertEquals(12, broke.size());
-        assertEquals(Set.of(18, 19, 20, 21, 22), convicted);
+        assertEquals(Set.of(18, 19, 20, 21, 22, 25), convicted);
         assertTrue(broke.containsAll(convicted));
         assertTrue(
                 drifted.size() > 25, drifted::toString); // the rooms differ: told to the owner, and held against nobody
+    }
+
+    /** Each row of the table in FUSION 9: the half-width, then the rounds that fuse by themselves and in a channel, and the alarmed sensors. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5", "2", "3.55", "5", "6", "6.6", "6.65"})
+    @Tag("full")
+    void thePageOnFusionShowsTheEffectOfRealRoomsOnAlarms(String halfWidth) throws IOException {
+        List<Map<Integer, Interval>> rounds =
+                thermometers(new BigDecimal(halfWidth).movePointRight(2).intValueExact());
+        FusionRig rig = FusionRig.of(rules(50, 12).with(ReadingLimits.ANY));
+        replay(rounds, rig);
+        long alone = rounds.stream()
+                .filter(round -> round.values().stream().anyMatch(reading -> meets(reading, round, 50 - 12)))
+                .count();
+        long inChannel = rig.published().stream()
+                .filter(round -> round.result().outcome() == Outcome.FUSED)
+                .count();
+        long alarmed = IntStream.rangeClosed(1, 50)
+                .filter(number -> rig.record(number).counts().alarms() > 0)
+                .count();
+        String row = "| " + halfWidth + " | " + alone + " | " + inChannel + " | " + alarmed + " |";
+        assertTrue(Files.readAllLines(Path.of("../docs/FUSION.md")).contains(row), row);
+    }
+
+    private static void replay(List<Map<Integer, Interval>> rounds, FusionRig rig) {
+        int together = rounds.size() / 2;
+        for (int first = 0; first < rounds.size(); first += together) {
+            for (int number : rounds.get(0).keySet()) {
+                List<Reading> readings = new ArrayList<>();
+                for (int round = first; round < first + together; round++) {
+                    Interval reading = Objects.requireNonNull(rounds.get(round).get(number));
+                    readings.add(new Reading(round, reading.lo(), reading.hi()));
+                }
+                assertAccepted(rig.submit(number, readings.toArray(Reading[]::new)));
+            }
+            assertClosed(
+                    rig.close(LongStream.range(first, first + together).boxed().toArray(Long[]::new)));
+        }
     }
 
     private static boolean meets(Interval reading, Map<Integer, Interval> all, int needed) {
@@ -190,9 +218,9 @@ class HonestSensorsTest {
         List<String> lines = Files.readAllLines(file);
         for (String line : lines.subList(1, lines.size())) {
             List<String> fields = Splitter.on(',').splitToList(line);
-            long tenths = new BigDecimal(fields.get(2)).movePointRight(1).longValueExact();
+            long hundredths = new BigDecimal(fields.get(2)).movePointRight(2).longValueExact();
             rounds.computeIfAbsent(Integer.valueOf(fields.get(0)), any -> new TreeMap<>())
-                    .put(Integer.valueOf(fields.get(1)), new Interval(tenths - halfWidth, tenths + halfWidth));
+                    .put(Integer.valueOf(fields.get(1)), new Interval(hundredths - halfWidth, hundredths + halfWidth));
         }
         return List.copyOf(rounds.values());
     }

@@ -312,7 +312,10 @@ class RoundsTest {
                 assertClosed(rig.close(rounds));
             }
         }
-        assertEquals(tau * (windows - 1), rig.accused.size());
+        assertEquals(tau, rig.accused.size());
+        assertEquals(
+                sensors,
+                rig.client(OWNER).sensors(ROOM).join().orThrow().records().size());
         assertTrue(rig.client(OWNER).delete(ROOM).join().isDone());
     }
 }

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.cli.merit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,90 @@
+package org.kingcobra.fusion.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.ContractScore.START;
+import static org.kingcobra.fusion.service.ContractScore.TEST;
+
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Cusum;
+
+/** The contract test of FUSION 8, step by step. */
+class ContractScoreTest {
+    @Test
+    void theConstantsAreTheDocumentedOnes() {
+        assertEquals(new Cusum(83, -3, 20), TEST);
+    }
+
+    @Test
+    void fourMissesCloseTogetherRaiseAnAlarmAndThreeDoNot() {
+        ContractScore state = START;
+        for (int misses = 0; misses < 3; misses++) {
+            state = state.next(true).next(false);
+            assertFalse(state.isAlarmed());
+        }
+        assertTrue(state.next(true).isAlarmed());
+    }
+
+    @Test
+    void aSingleMissIsForgottenAfter28Rounds() {
+        assertEquals(28, goodRoundsUntilZero(START.next(true), false));
+    }
+
+    @Test
+    void anAlarmEndsOnlyAtZeroAndAfterAtMost214GoodRounds() {
+        ContractScore state = START;
+        for (int round = 0; round < 1000; round++) {
+            state = state.next(true);
+            assertEquals(round >= 3, state.isAlarmed());
+        }
+        assertEquals(214, goodRoundsUntilZero(state, true));
+    }
+
+    private static int goodRoundsUntilZero(ContractScore from, boolean isAlarmed) {
+        int rounds = 0;
+        for (ContractScore state = from; !state.equals(START); state = state.next(false)) {
+            assertEquals(isAlarmed, state.isAlarmed());
+            rounds++;
+        }
+        return rounds;
+    }
+
+    @Test
+    void theTestErrsAsOftenAsItsPageSays() {
+        assertEquals(99e6, roundsUntilFalseAlarm(0.0027), 1e6);
+        assertEquals(133e3, roundsUntilFalseAlarm(0.01), 1e3);
+    }
+
+    /** On average, for independent misses: the mean length of an excursion from 0, divided by its chance to end in an alarm. */
+    private static double roundsUntilFalseAlarm(double missRate) {
+        double[] chances = new double[TEST.alarmScore()];
+        chances[0] = 1;
+        double rounds = 0;
+        double alarm = 0;
+        for (int round = 0; round < 2_000; round++) {
+            double[] next = new double[chances.length];
+            for (int score = 0; score < chances.length; score++) {
+                rounds += chances[score];
+                next[TEST.next(score, false)] += chances[score] * (1 - missRate);
+                if (TEST.isAlarm(TEST.next(score, true))) {
+                    alarm += chances[score] * missRate;
+                } else {
+                    next[TEST.next(score, true)] += chances[score] * missRate;
+                }
+            }
+            next[0] = 0;
+            chances = next;
+        }
+        return rounds / alarm;
+    }
+
+    @Test
+    void statesThatNoHistoryGivesAreRefused() {
+        assertThrows(IllegalArgumentException.class, () -> new ContractScore(-1, false));
+        assertThrows(IllegalArgumentException.class, () -> new ContractScore(0, true));
+        assertThrows(IllegalArgumentException.class, () -> new ContractScore(TEST.alarmScore(), false));
+        assertThrows(IllegalArgumentException.class, () -> new ContractScore(TEST.scoreMax() + 1, true));
+    }
+}
