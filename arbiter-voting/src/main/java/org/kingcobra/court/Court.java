@@ -16,14 +16,16 @@ import org.kingcobra.court.CourtCommands.ListMembers;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpRules;
 import org.kingcobra.court.Scores.ScoreKey;
-import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.SensorAccused;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.DoubleSpendAttempted;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.MarketCourt;
+import org.kingcobra.request.RequestService;
 
 /**
  * The court, as a typed service. It needs the ledger, and works with the market and fusion where they are mounted. It
@@ -96,6 +98,11 @@ public final class Court implements StandingRegistry, MarketCourt {
                         .bytes());
     }
 
+    /** The mounts of a ledger, a market and a court, which share the court's authority. */
+    public static Mount[] withMarket(CourtRules rules, LedgerConfiguration money) {
+        return new Mount[] {Ledger.mount(money), RequestService.mount(rules.authority()), mount(rules)};
+    }
+
     /** The damage is the value of the whole slip, because none of it was honoured. */
     private void onDoubleSpend(DoubleSpendAttempted attempt, Invocation call) {
         Ledger ledger = call.service(Ledger.class);
@@ -132,15 +139,12 @@ public final class Court implements StandingRegistry, MarketCourt {
                             accused.evidence(),
                             Optional.empty()),
                     call);
-        } else if (call.service(FusionService.class)
-                .config(accused.channel())
-                .filter(config -> config.owner().equals(rules.authority()))
-                .isPresent()) {
+        } else if (accused.owner().equals(rules.authority())) {
             String observed = "its readings kept missing the agreed region of the channel " + accused.channel()
                     + ", up to round " + accused.round();
             verdicts.alarm(
                     new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS), Optional.empty()),
-                    new Verdict.Alarm(Offence.THRESHOLD_BITS, observed),
+                    new Verdict.Alarm(ContractScore.TEST.thresholdBits(), observed),
                     call);
         }
     }

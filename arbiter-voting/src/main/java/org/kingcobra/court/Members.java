@@ -46,7 +46,7 @@ final class Members {
         roll = service.map("roll", ClientId.class, Attendance.class);
         departures = service.map("departures", ClientId.class, TimerId.class);
         sentences = service.map("sentences", ClientId.class, StoredSentence.class);
-        for (ClientId arbiter : rules.arbiters()) {
+        for (ClientId arbiter : rules.arbiters().stream().distinct().toList()) {
             members.put(arbiter, new Member("arbiter " + (roll.size() + 1), 0));
             roll.put(arbiter, Attendance.NEVER);
         }

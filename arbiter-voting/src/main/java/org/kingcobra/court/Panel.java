@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +46,8 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
                                 .add(key.key())
                                 .digest(),
                         key))
-                .sorted(Map.Entry.comparingByKey())
-                .limit(seats)
+                .collect(Comparators.least(seats, Map.Entry.comparingByKey()))
+                .stream()
                 .map(Map.Entry::getValue)
                 .toList();
     }

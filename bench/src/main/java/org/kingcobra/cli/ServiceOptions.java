@@ -69,7 +69,7 @@ public final class ServiceOptions {
         if (!others.isEmpty()) {
             all.addAll(0, StandardServices.withRequestIds(others, settings));
         } else if (typed.isEmpty() || !settings.isEmpty()) {
-            all.addAll(0, StandardServices.mounts(settings, genesis));
+            all.addAll(0, StandardServices.mounts(settings));
         }
         return all;
     }
@@ -86,7 +86,7 @@ public final class ServiceOptions {
         if (isEmpty()) {
             return;
         }
-        ClassLoader loader = loader();
+        ClassLoader loader = loader(classPath);
         Thread.currentThread().setContextClassLoader(loader); // A replica's threads inherit it, for ServiceLoader.
         for (String name : classes) {
             try {
@@ -150,8 +150,8 @@ public final class ServiceOptions {
         ((List<?>) mounts).forEach(mount -> others.add((Mount) mount));
     }
 
-    /** It stays open as long as the process runs. */
-    private ClassLoader loader() throws UsageException {
+    /** The loader for the entries of a {@code --class-path}. It stays open as long as the process runs. */
+    public static ClassLoader loader(List<String> classPath) throws UsageException {
         List<URL> urls = new ArrayList<>();
         for (String entry : classPath) {
             try {

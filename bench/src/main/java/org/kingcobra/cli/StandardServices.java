@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -12,16 +13,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.kingcobra.arbiter.ArbiterRules;
-import org.kingcobra.arbiter.ArbiterService;
-import org.kingcobra.arbiter.surveillance.SurveillanceService;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.time.EventNetService;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
@@ -36,13 +37,24 @@ public final class StandardServices {
     public static final String AUTHORITY = "authority";
     public static final String MINT = "mint";
 
+    /** The first roll of a group that {@code kingcobra init} makes. */
+    public static final List<String> ARBITERS = IntStream.rangeClosed(1, CourtRules.SEATS)
+            .mapToObj(number -> "arbiter-" + number)
+            .toList();
+
     /** The clients for which {@code kingcobra init} writes keys. */
-    public static final List<String> CLIENTS = List.of(AUTHORITY, MINT, "gateway", "alice", "bob");
+    public static final List<String> CLIENTS = Stream.concat(
+                    Stream.of(AUTHORITY, MINT, "gateway", "alice", "bob"), ARBITERS.stream())
+            .toList();
 
     private static final String SUPPLY_CAP = "supplyCap";
-    private static final String CORRUPT_ARBITERS = "corruptArbiters";
+    private static final String ROLL = "arbiters";
+    private static final String BOND = "bond";
+    private static final String FEE_PER_SEAT = "feePerSeat";
+    private static final String RESPONSE_SECONDS = "responseSeconds";
     private static final String KEYS_WITH_IDS = "keysWithRequestIds";
-    private static final List<String> SETTINGS = List.of(AUTHORITY, MINT, SUPPLY_CAP, CORRUPT_ARBITERS, KEYS_WITH_IDS);
+    private static final List<String> SETTINGS =
+            List.of(AUTHORITY, MINT, SUPPLY_CAP, ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS, KEYS_WITH_IDS);
 
     private StandardServices() {}
 
@@ -50,17 +62,22 @@ public final class StandardServices {
     public static Map<String, String> settings(Map<String, ClientId> clients) {
         Function<String, String> key = name -> HexFormat.of()
                 .formatHex(requireNonNull(clients.get(name), name).key().toByteArray());
-        return ImmutableMap.of(
-                AUTHORITY,
-                key.apply(AUTHORITY),
-                MINT,
-                key.apply(MINT),
-                SUPPLY_CAP,
-                "1000000000000",
-                CORRUPT_ARBITERS,
-                "1",
-                KEYS_WITH_IDS,
-                CLIENTS.stream().map(key).collect(Collectors.joining(" ")));
+        CourtRules court = CourtRules.usual(requireNonNull(clients.get(AUTHORITY)), List.of());
+        return ImmutableMap.<String, String>builder()
+                .put(AUTHORITY, key.apply(AUTHORITY))
+                .put(MINT, key.apply(MINT))
+                .put(SUPPLY_CAP, "1000000000000")
+                .put(ROLL, ARBITERS.stream().map(key).collect(Collectors.joining(" ")))
+                .put(BOND, Long.toString(court.bond()))
+                .put(FEE_PER_SEAT, Long.toString(court.feePerSeat()))
+                .put(RESPONSE_SECONDS, Long.toString(court.responseTime().toSeconds()))
+                .put(
+                        KEYS_WITH_IDS,
+                        CLIENTS.stream()
+                                .filter(name -> !ARBITERS.contains(name))
+                                .map(key)
+                                .collect(Collectors.joining(" ")))
+                .buildOrThrow();
     }
 
     /**
@@ -68,7 +85,7 @@ public final class StandardServices {
      *
      * @throws UsageException if a setting is missing, unknown or malformed
      */
-    public static List<Mount> mounts(Map<String, String> settings, Genesis genesis) throws UsageException {
+    public static List<Mount> mounts(Map<String, String> settings) throws UsageException {
         if (!settings.keySet().equals(Set.copyOf(SETTINGS))) {
             throw new UsageException(
                     SafeText.line("expected the service settings " + SETTINGS + ", got " + settings.keySet()));
@@ -82,14 +99,18 @@ public final class StandardServices {
                         cap -> Ledger.mount(LedgerConfiguration.usual(mint, Long.parseLong(cap)))),
                 FusionService.MOUNT,
                 RequestService.mount(authority),
-                setting(
-                        settings,
-                        CORRUPT_ARBITERS,
-                        count -> ArbiterService.mount(ArbiterRules.usual(authority, Integer.parseInt(count)), genesis)),
+                Court.mount(courtRules(settings, authority)),
                 StockExchange.mount(authority),
                 EventNetService.mount(),
-                SurveillanceService.mount(authority),
                 requestIds(settings));
+    }
+
+    private static CourtRules courtRules(Map<String, String> settings, ClientId authority) throws UsageException {
+        CourtRules usual = setting(settings, ROLL, text -> CourtRules.usual(authority, keys(text)));
+        CourtRules bonded = setting(settings, BOND, text -> usual.withBond(Long.parseLong(text)));
+        CourtRules paid = setting(settings, FEE_PER_SEAT, text -> bonded.withFeePerSeat(Long.parseLong(text)));
+        return setting(
+                settings, RESPONSE_SECONDS, text -> paid.withResponseTime(Duration.ofSeconds(Integer.parseInt(text))));
     }
 
     /** All services of a stored group, if they are the standard ones or the ledger alone. */
@@ -99,7 +120,7 @@ public final class StandardServices {
             return ledgerOf(group).map(List::of);
         }
         return group.settings().keySet().equals(Set.copyOf(SETTINGS))
-                ? Optional.of(mounts(group.settings(), group.genesis()))
+                ? Optional.of(mounts(group.settings()))
                         .filter(mounts -> GroupRecord.ServiceRecord.of(mounts).containsAll(recorded))
                 : Optional.empty();
     }

@@ -194,7 +194,7 @@ final class FormatSamples {
             return new ReplicaHost(
                     GENESIS,
                     new EnvelopeCheck(GENESIS.groupId(), (key, digest, signature) -> true),
-                    StandardServices.mounts(settings, GENESIS));
+                    StandardServices.mounts(settings));
         } catch (UsageException e) {
             throw new AssertionError(e);
         }

@@ -101,7 +101,18 @@ public final class Litigant {
      * buyer loses. It claims poor goods after a reply, and denial after an expiry.
      */
     public CompletableFuture<Answer<Long>> dispute(RequestId request) {
-        return client.submit(new Dispute(request, CourtCase.commitment(buyerNonce(request))));
+        return client.submit(disputeCommand(request));
+    }
+
+    /** The command that {@link #dispute} sends. */
+    public Dispute disputeCommand(RequestId request) {
+        return new Dispute(request, CourtCase.commitment(buyerNonce(request)));
+    }
+
+    /** The command that contests a dispute. */
+    public Contest contestCommand(CourtCase open) {
+        return new Contest(
+                open.number(), Digest.hasher().add(secret).add(open.seed()).digest(), policy.appeals(open));
     }
 
     /** As {@link #dispute}, and takes the client's turns until the case has a verdict. That can take several response times. */
@@ -146,17 +157,7 @@ public final class Litigant {
     private Optional<Command<Done>> move(CourtCase open) {
         long number = open.number();
         return switch (open.phase()) {
-            case ANSWER ->
-                Optional.of(
-                        policy.concedes(open)
-                                ? new Concede(number)
-                                : new Contest(
-                                        number,
-                                        Digest.hasher()
-                                                .add(secret)
-                                                .add(open.seed())
-                                                .digest(),
-                                        policy.appeals(open)));
+            case ANSWER -> Optional.of(policy.concedes(open) ? new Concede(number) : contestCommand(open));
             case NONCE ->
                 Optional.of(new RevealNonce(number, buyerNonce(open.request().orElseThrow())));
             case APPEAL -> Optional.of(policy.appeals(open) ? new Appeal(number) : new Concede(number));

@@ -1,18 +1,19 @@
 package org.kingcobra.request.typed;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestState;
@@ -22,12 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers the orders of one type with a handler. */
-final class Seller<O, G> {
+final class Seller {
     private static final Logger LOG = LoggerFactory.getLogger(Seller.class);
 
+    /** Makes the goods for an order. */
+    interface Handler {
+        ByteString goods(ByteString order) throws MalformedStateException;
+    }
+
     private final MarketClient market;
-    private final RequestSchema<O, G> schema;
-    private final Function<? super O, ? extends G> handler;
+    private final DefineType type;
+    private final Handler handler;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     /** Both an event and a poll may bring a request. This set holds the latest ones, more than can be open at a time. */
@@ -37,25 +43,25 @@ final class Seller<O, G> {
             .<RequestId, Boolean>build()
             .asMap());
 
-    Seller(MarketClient market, RequestSchema<O, G> schema, Function<? super O, ? extends G> handler) {
+    Seller(MarketClient market, DefineType type, Handler handler) {
         this.market = market;
-        this.schema = schema;
+        this.type = type;
         this.handler = handler;
     }
 
     Client.Subscription start(Poller poller) {
-        Client.Subscription orders = market.onRequests(schema.type(), this::handle);
+        Client.Subscription orders = market.onRequests(type.type(), this::handle);
         poller.now(stopped, this::handleOpenRequests);
         return () -> {
             orders.close();
             if (stopped.complete(null)) {
-                send("withdraw the offer of " + schema.name(), () -> market.withdrawOffer(schema.type()), () -> {});
+                send("withdraw the offer of " + type.name(), () -> market.withdrawOffer(type.type()), () -> {});
             }
         };
     }
 
     private CompletableFuture<?> handleOpenRequests() {
-        return market.openRequests(schema.type())
+        return market.openRequests(type.type())
                 .thenCompose(open -> CompletableFuture.allOf(open.orThrow().stream()
                         .filter(id -> !handled.contains(id))
                         .map(id -> market.lookUp(id)
@@ -75,15 +81,18 @@ final class Seller<O, G> {
     private Supplier<CompletableFuture<? extends Answer<?>>> answerTo(ServiceRequest request) {
         String reason;
         try {
-            O order = schema.orders().decodeRequest(request.body(), RecordCodec.NEWEST);
-            ByteString goods = schema.encode(schema.goods(), handler.apply(order));
+            ByteString goods = handler.goods(request.body());
+            checkArgument(
+                    goods.size() <= MarketLimits.BODY_BYTES,
+                    "expected goods of at most %s bytes",
+                    MarketLimits.BODY_BYTES);
             return () -> market.reply(request.id(), request.terms().price(), goods);
         } catch (MalformedStateException e) {
             reason = "the order does not follow the schema";
         } catch (RefusedException e) {
             reason = shortened(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
-            LOG.error("The handler of {} has failed, so {} is declined", schema.name(), request.id(), e);
+            LOG.error("The handler of {} has failed, so {} is declined", type.name(), request.id(), e);
             reason = "the seller's handler has failed";
         }
         String declined = reason;

@@ -6,17 +6,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.LookUpType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
 import org.kingcobra.request.internal.Poller;
 
@@ -106,23 +110,39 @@ public final class TypedMarket {
             Duration timeFrame,
             Function<? super O, ? extends G> handler,
             Litigant.Policy policy) {
-        long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
-        return client.submit(new RegisterOffer(
-                        schema.type(),
-                        schema.name(),
-                        price,
-                        micros,
-                        schema.definition().schema()))
-                .thenApply(offered -> offered.map(done -> defended(
-                        new Seller<>(new MarketClient(client), schema, handler).start(poller), schema, policy)));
+        Seller.Handler onBytes = order ->
+                schema.encode(schema.goods(), handler.apply(schema.orders().decodeRequest(order, RecordCodec.NEWEST)));
+        return offer(schema.definition(), price, timeFrame, onBytes, policy);
     }
 
-    private Client.Subscription defended(
-            Client.Subscription selling, RequestSchema<?, ?> schema, Litigant.Policy policy) {
-        if (!schema.definition().terms().isDisputable()) {
+    /** As {@link #serve(RequestSchema, long, Duration, Function)}, for a defined type, with orders and goods as bytes. */
+    public CompletableFuture<Answer<Client.Subscription>> serveBytes(
+            TypeId type, long price, Duration timeFrame, UnaryOperator<ByteString> handler) {
+        return client.submit(new LookUpType(type))
+                .thenCompose(found -> found.value()
+                        .map(defined -> offer(
+                                new DefineType(type, defined.name(), defined.schema(), defined.terms()),
+                                price,
+                                timeFrame,
+                                handler::apply,
+                                Litigant.Policy.DEFAULT))
+                        .orElseGet(() -> CompletableFuture.completedFuture(
+                                Answer.refused(found.status(), found.explanation()))));
+    }
+
+    private CompletableFuture<Answer<Client.Subscription>> offer(
+            DefineType type, long price, Duration timeFrame, Seller.Handler handler, Litigant.Policy policy) {
+        long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
+        return client.submit(new RegisterOffer(type.type(), type.name(), price, micros, type.schema()))
+                .thenApply(offered -> offered.map(done ->
+                        defended(new Seller(new MarketClient(client), type, handler).start(poller), type, policy)));
+    }
+
+    private Client.Subscription defended(Client.Subscription selling, DefineType type, Litigant.Policy policy) {
+        if (!type.terms().isDisputable()) {
             return selling;
         }
-        Client.Subscription defence = Litigant.defend(client, schema.type(), policy, pollTimer);
+        Client.Subscription defence = Litigant.defend(client, type.type(), policy, pollTimer);
         return () -> {
             selling.close();
             defence.close();

@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +31,10 @@ import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.typed.TypedMarket;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,6 +76,12 @@ final class ClientCommand implements Callable<Integer> {
         if (words.get(0).equals("watch") || words.equals(List.of("schema"))) {
             return connection.connected(Set.of(), this::watchOrPrintSchema);
         }
+        if (words.get(0).equals("await") || words.get(0).equals("sell")) {
+            if (connection.signer == null) {
+                throw new UsageException("expected --as NAME: whose key signs " + words.get(0) + "?");
+            }
+            return connection.connected(Set.of(), this::awaitOrSell);
+        }
         // Without a key, the group's own schema decides whether the request is a query.
         String first =
                 words.get(0).equals(Verb.CALL.word()) && connection.signer == null ? Verb.QUERY.word() : words.get(0);
@@ -94,6 +106,52 @@ final class ClientCommand implements Callable<Integer> {
         } catch (Interpreter.RefusedException e) {
             return print(Verb.DESCRIBE, new TextReply(TextReply.Kind.REFUSED, String.valueOf(e.getMessage())));
         }
+    }
+
+    private int awaitOrSell(TextClient client) throws UsageException {
+        List<String> arguments = words.subList(1, words.size());
+        try {
+            if (words.get(0).equals("sell")) {
+                return sell(client.client(), arguments);
+            }
+            checkArgument(arguments.size() == 1, "expected await CASE");
+            Verdict verdict =
+                    Interpreter.value(client.court().litigant().untilVerdict(CourtVerbs.caseNumber(arguments)));
+            return print(
+                    Verb.VERDICTS,
+                    new TextReply(TextReply.Kind.OK, client.court().row(verdict)));
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+        } catch (Interpreter.RefusedException e) {
+            return print(Verb.VERDICTS, new TextReply(TextReply.Kind.REFUSED, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Answers each order with a program's output, and contests each dispute. */
+    private int sell(Client client, List<String> arguments) {
+        checkArgument(arguments.size() > 3, "expected sell TYPE PRICE SECONDS PROGRAM...");
+        checkArgument(
+                ExternalProgram.exists(arguments.get(3)), "expected an executable file, got %s", arguments.get(3));
+        TypeId type = Interpreter.type(arguments);
+        long price = Interpreter.number("a price", arguments.get(1), 0);
+        Duration timeFrame = Duration.ofSeconds(Interpreter.number("a time frame in seconds", arguments.get(2), 1));
+        ExternalProgram program = new ExternalProgram(arguments.subList(3, arguments.size()), timeFrame);
+        Client.Subscription selling = Interpreter.value(new TypedMarket(client)
+                .serveBytes(type, price, timeFrame, order -> program.run(order, MarketLimits.BODY_BYTES)));
+        try (selling) {
+            spec.commandLine().getErr().println("kingcobra: selling " + type + " for " + price);
+            return untilInterrupted();
+        }
+    }
+
+    /** Waits while programs work in the background. */
+    static int untilInterrupted() {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ExitCode.OK;
     }
 
     /** Prints a line for each event, until there were enough or the output is closed. */
@@ -139,6 +197,10 @@ final class ClientCommand implements Callable<Integer> {
         return switch (reply.kind()) {
             case OK -> {
                 reply.text().lines().forEach(row -> spec.commandLine().getOut().print(row + "\n"));
+                if (verb == Verb.DISPUTE) {
+                    err.println(
+                            "kingcobra: now run await with this case's number, or you lose it if the seller contests");
+                }
                 yield ExitCode.OK;
             }
             case INVALID -> throw new UsageException(reply.text());
@@ -191,6 +253,10 @@ final class ClientCommand implements Callable<Integer> {
         public Object command() {
             CommandLine line = new CommandLine(new ClientCommand());
             Stream<String> key = Stream.of(
+                    Strings.padEnd("  sell TYPE PRICE SECONDS PROG...", 35, ' ')
+                            + "answer orders with a program, and contest disputes",
+                    Strings.padEnd("  await CASE", 35, ' ')
+                            + "take your turns in a case, appeal, and print its verdict",
                     Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
                     Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
                     Strings.padEnd("  key NAME", 35, ' ') + "print a public key; make it if it is new");

@@ -8,6 +8,7 @@ import com.google.common.collect.TreeRangeSet;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kingcobra.arbiter.Claim;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
@@ -29,8 +29,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService.PermitIds;
 import org.kingcobra.bft.idempotency.IdempotencyService.RevokeIds;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.cli.SafeText;
+import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.ExactCoins;
@@ -42,7 +44,6 @@ import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.Trail;
-import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
@@ -50,12 +51,12 @@ import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.ReportId;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
 
 /** Turns a {@link Verb} and its arguments into one command of a service, or answers it by queries. */
 final class Interpreter {
@@ -66,14 +67,16 @@ final class Interpreter {
     private final MacClient ledger;
     private final MarketClient market;
     private final FusionVerbs fusion;
+    private final CourtVerbs court;
     private final TypedVerbs typed;
     private final AtomicLong requests = new AtomicLong();
 
-    Interpreter(Client client, AddressBook names, LongSupplier clockMillis) {
+    Interpreter(Client client, Identity identity, AddressBook names, LongSupplier clockMillis) {
         this.client = client;
         this.names = names;
         this.clockMillis = clockMillis;
         typed = new TypedVerbs(client, names);
+        court = new CourtVerbs(client, new Litigant(client, identity), names);
         ledger = new MacClient(client);
         market = new MarketClient(client);
         fusion = new FusionVerbs(new FusionClient(client), names);
@@ -111,8 +114,7 @@ final class Interpreter {
                 Plan.answered(
                         Long.toString(value(ledger.balance(words.isEmpty() ? client.id() : names.key(words.get(0))))));
             case TRAIL -> trail(words);
-            case DEFINE ->
-                new Plan(new DefineType(type(words), words.get(1), Optional.empty()), "defined=" + words.get(1));
+            case DEFINE -> define(words);
             case OFFER -> offer(words);
             case OFFERS ->
                 Plan.answered(offers(type(words))
@@ -122,7 +124,9 @@ final class Interpreter {
             case REQUEST -> request(words);
             case REPLY -> reply(lookUp(words), words.get(1));
             case SHOW -> show(lookUp(words));
-            case REPORT -> report(words);
+            case JOIN, LEAVE, ACCEPT, DISPUTE, CONTEST, CONCEDE, APPEAL, CITE, ENROL, DISMISS, LIFT ->
+                court.command(verb, words);
+            case MEMBERS, CANDIDATES, TREE, CASES, VERDICTS -> Plan.answered(court.query(verb, words));
             case CHANNEL -> fusion.channel(words);
             case READING -> fusion.reading(words);
             case CLOSE -> fusion.close(words);
@@ -134,6 +138,10 @@ final class Interpreter {
             case PERMIT_IDS -> permitIds(words.get(0));
             case REVOKE_IDS -> revokeIds(words.get(0));
         };
+    }
+
+    CourtVerbs court() {
+        return court;
     }
 
     TypedVerbs typed() {
@@ -149,11 +157,11 @@ final class Interpreter {
     private static String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);
-            case REPORT ->
-                " report="
-                        + Answer.of(reply, RecordCodec.of(ReportId.class))
-                                .orThrow()
-                                .number();
+            case DISPUTE ->
+                "case=" + Answer.of(reply, RecordCodec.of(Long.class)).orThrow();
+            case LEAVE ->
+                "bond-returns="
+                        + Answer.of(reply, RecordCodec.of(Instant.class)).orThrow();
             case EXECUTE, READ -> TextReply.quoted(reply.result());
             default -> "";
         };
@@ -238,6 +246,12 @@ final class Interpreter {
                 .collect(Collectors.joining("\n", "", trail.isComplete() ? "" : "\nmore-from-hop=" + trail.nextHop())));
     }
 
+    private static Plan define(List<String> words) {
+        long windowSeconds = words.size() > 2 ? number("a dispute window in seconds", words.get(2), 0) : 0;
+        TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.SECONDS.toMicros(windowSeconds));
+        return new Plan(new DefineType(type(words), words.get(1), Optional.empty(), terms), "defined=" + words.get(1));
+    }
+
     private static Plan offer(List<String> words) {
         long price = number("a price", words.get(2), 0);
         long micros = TimeUnit.SECONDS.toMicros(number("a time frame in seconds", words.get(3), 1));
@@ -277,7 +291,8 @@ final class Interpreter {
 
     private static Plan reply(ServiceRequest request, String goods) {
         long price = request.terms().price();
-        return new Plan(new ReplyToRequest(request.id(), price, ByteString.copyFromUtf8(goods)), "earned=" + price);
+        String outcome = request.terms().typeTerms().isDisputable() ? "in-escrow=" : "earned=";
+        return new Plan(new ReplyToRequest(request.id(), price, ByteString.copyFromUtf8(goods)), outcome + price);
     }
 
     private Plan show(ServiceRequest request) {
@@ -286,23 +301,6 @@ final class Interpreter {
                 : request.settlement().reply();
         return Plan.answered("state=" + request.state() + " provider=" + names.name(request.provider()) + " price="
                 + request.terms().price() + " text=" + TextReply.quoted(text));
-    }
-
-    private Plan report(List<String> words) {
-        Claim claim = switch (words.get(1)) {
-            case "not-answered" -> Claim.NOT_ANSWERED;
-            case "poor-goods" -> Claim.POOR_GOODS;
-            default ->
-                throw new IllegalArgumentException(
-                        "expected not-answered or poor-goods, got " + SafeText.of(words.get(1)));
-        };
-        ServiceRequest request = lookUp(words);
-        if (!(claim == Claim.NOT_ANSWERED ? RequestState.EXPIRED : RequestState.REPLIED).equals(request.state())) {
-            throw new RefusedException(
-                    "CLAIM_NOT_SUPPORTED the request is " + request.state() + ", and arbiters may fine a false claim");
-        }
-        Complaint complaint = new Complaint(request.provider(), Optional.of(request.id()), List.of(claim.attachment()));
-        return new Plan(complaint, "accused=" + names.name(request.provider()));
     }
 
     private Plan permitIds(String name) {
@@ -318,7 +316,7 @@ final class Interpreter {
         return Plan.answered("revoked=" + name);
     }
 
-    private static TypeId type(List<String> words) {
+    static TypeId type(List<String> words) {
         long number = number("a type", words.get(0), 1);
         checkArgument(number <= Integer.MAX_VALUE, "expected a type of at most %s", Integer.MAX_VALUE);
         return new TypeId((int) number);
@@ -338,7 +336,7 @@ final class Interpreter {
         return reply;
     }
 
-    private static <T> T value(CompletableFuture<Answer<T>> query) {
+    static <T> T value(CompletableFuture<Answer<T>> query) {
         Answer<T> answer = ask(query);
         return answer.value()
                 .orElseThrow(() -> new RefusedException(reason(answer.status().name(), answer.explanation())));

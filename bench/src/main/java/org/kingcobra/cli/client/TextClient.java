@@ -26,6 +26,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.RecordRefusal;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.client.TextReply.Kind;
 import org.kingcobra.fusion.service.FusionStatus;
@@ -51,15 +52,23 @@ final class TextClient {
 
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
 
-    TextClient(Client client, AddressBook names, Set<Verb> allowed, LongSupplier clockMillis) {
+    TextClient(Client client, Identity identity, AddressBook names, Set<Verb> allowed, LongSupplier clockMillis) {
         this.client = client;
         this.allowed = allowed;
-        interpreter = new Interpreter(client, names, clockMillis);
+        interpreter = new Interpreter(client, identity, names, clockMillis);
     }
 
     /** Completes when a command finds that the client has ended for good. */
     CompletableFuture<ClientException> ended() {
         return ended;
+    }
+
+    Client client() {
+        return client;
+    }
+
+    CourtVerbs court() {
+        return interpreter.court();
     }
 
     TypedVerbs typed() {

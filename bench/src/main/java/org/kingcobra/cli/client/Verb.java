@@ -19,13 +19,28 @@ enum Verb {
     SEND("AMOUNT TO", "pay with coins that add up to the amount"),
     BALANCE("[WHO]", "what somebody can spend"),
     TRAIL("COIN [FROM_HOP]", "a coin's holders, newest first"),
-    DEFINE("TYPE NAME", "define a numbered type of service"),
+    DEFINE("TYPE NAME [WINDOW]", "define a type of service; disputes within WINDOW seconds"),
     OFFER("TYPE NAME PRICE SECONDS", "offer a service within a time frame"),
     OFFERS("TYPE", "who offers it, cheapest first"),
     REQUEST("TYPE MAX_PRICE TEXT", "order the cheapest offer; pay into escrow"),
     REPLY("REQUEST TEXT", "deliver, and be paid"),
     SHOW("REQUEST", "what became of a request"),
-    REPORT("REQUEST CLAIM", "complain: not-answered or poor-goods"),
+    JOIN("NAME", "lock a bond and become a member, who may sell and cite"),
+    LEAVE("", "get the bond back after 30 days"),
+    ACCEPT("REQUEST", "end the dispute window: the seller is paid"),
+    DISPUTE("REQUEST", "claim poor goods or denial; then run await"),
+    CONTEST("CASE", "as the seller, ask for a panel"),
+    CONCEDE("CASE", "give in, or waive the appeal"),
+    APPEAL("CASE", "as the loser, ask for a larger panel"),
+    CITE("WHO RATING", "rate a key from -10 to 10"),
+    MEMBERS("[WHO]", "availability and integrity of all members, or of one key"),
+    CANDIDATES("", "the members by quality of service, for the list of standbys"),
+    TREE("", "who reports to whom"),
+    CASES("", "the open cases"),
+    VERDICTS("[NUMBER]", "the newest verdicts, or one of them"),
+    ENROL("WHO", "put a key on the roll of arbiters (authority)"),
+    DISMISS("WHO", "take it off the roll (authority)"),
+    LIFT("WHO TEXT", "end a sentence, with a reason (authority)"),
     CHANNEL("NAME UNIT TAU SENSOR...", "create a channel; TAU sensors may be faulty"),
     READING("CHANNEL ROUND LO HI", "submit this sensor's interval"),
     CLOSE("CHANNEL ROUND", "close a round without the silent sensors"),
@@ -72,7 +87,20 @@ enum Verb {
     }
 
     boolean isQuery() {
-        return EnumSet.of(BALANCE, TRAIL, OFFERS, SHOW, FUSE, QUERY, DESCRIBE, READ)
+        return EnumSet.of(
+                        BALANCE,
+                        TRAIL,
+                        OFFERS,
+                        SHOW,
+                        MEMBERS,
+                        CANDIDATES,
+                        TREE,
+                        CASES,
+                        VERDICTS,
+                        FUSE,
+                        QUERY,
+                        DESCRIBE,
+                        READ)
                 .contains(this);
     }
 

@@ -5,15 +5,25 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.advice.Merit.Citation;
 import org.kingcobra.advice.Merit.Explanation;
 import org.kingcobra.advice.Merit.Score;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
@@ -21,6 +31,8 @@ import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
+import org.kingcobra.court.CourtCommands;
+import org.kingcobra.court.client.CourtReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,12 +57,14 @@ final class MeritCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    @Option(names = "--ratings", paramLabel = "FILE", description = "a CSV or Parquet table; - for standard input")
+    private Optional<Path> ratings = Optional.empty();
+
     @Option(
-            names = "--ratings",
-            required = true,
+            names = "--config",
             paramLabel = "FILE",
-            description = "a CSV or Parquet table; - for standard input")
-    private Path ratings;
+            description = "a running group, whose members' citations are ranked in place of a table")
+    private Optional<Path> config = Optional.empty();
 
     @Option(
             names = "--seeds",
@@ -91,12 +105,46 @@ final class MeritCommand implements Callable<Integer> {
         if (top < 1 || seeds.isEmpty()) {
             throw new UsageException("expected at least one seed, and --top of at least 1");
         }
-        try (Table table = Table.open(ratings, tableOptions)) {
+        if (ratings.isPresent() == config.isPresent() || (config.isPresent() && at.isPresent())) {
+            throw new UsageException("expected either --ratings FILE, or --config FILE without --at");
+        }
+        if (config.isPresent()) {
+            print(report(citationsOf(config.get()), Optional.of(Instant.now())));
+            return ExitCode.OK;
+        }
+        try (Table table = Table.open(ratings.orElseThrow(), tableOptions)) {
             RatingsTable file = new RatingsTable(table, columns);
             say("read as: " + file.description());
             List<Citation<String>> citations = file.read(this::say);
             print(report(citations, time(file, citations)));
             return file.isMalformed() ? ExitCode.FOUND_WRONG : ExitCode.OK;
+        }
+    }
+
+    /** Keys go by their names in the configuration, or else by their 64 hexadecimal digits. */
+    private static List<Citation<String>> citationsOf(Path file) throws UsageException {
+        GroupConfig group;
+        try {
+            group = GroupConfig.load(file);
+        } catch (GroupStartException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
+        Map<ClientId, String> names = new TreeMap<>();
+        group.clients().forEach((name, key) -> names.putIfAbsent(key, name));
+        Function<ClientId, String> name = key -> names.getOrDefault(key, CourtCommands.subject(key));
+        try (Client client = Clients.connect(group, Identities.generate())) {
+            client.awaitConnected();
+            return new CourtReader(client)
+                    .citations().stream()
+                            .map(cited -> new Citation<>(
+                                    name.apply(cited.from()),
+                                    name.apply(cited.to()),
+                                    cited.rating(),
+                                    Math.min(cited.at().toEpochMilli(), System.currentTimeMillis())))
+                            .toList();
+        } catch (RefusedException e) {
+            throw new UsageException("expected a group with a court, but it answers "
+                    + e.status().name());
         }
     }
 

@@ -162,6 +162,7 @@ class GatewayIT {
             for (int i = 0; i < 16 && group.status().sequence() < 16; i++) {
                 group.run("gateway", "mint 1 bob"); // It is ordered and refused.
             }
+            group.run("authority", "enrol bob");
             group.run("bob", "define 1 translation");
             group.run("bob", "offer 1 french 5 60");
             List<String> replies = way.run(group.as("mint"));

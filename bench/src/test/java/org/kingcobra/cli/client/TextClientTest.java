@@ -40,31 +40,73 @@ class TextClientTest {
     @Test
     void moneyAndMarket() throws UsageException {
         assertDialogue("""
-    alice mint 5 alice => REFUSED NOT_THE_MINT
-    mint mint 100 alice 10 => OK minted=100 to=alice coins=1-10
-    mint mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
-    alice send 30 bob => OK sent=30 to=bob coins=1-3
-    alice send 5 bob => REFUSED NO_EXACT_COINS .*
-    alice send -1 bob => INVALID expected an amount, .*
-    alice send 10 nobody => INVALID expected a key .*
-    alice send 10 => INVALID expected send AMOUNT TO
-    alice balance => OK 70
-    alice trail 1 => OK move=1 holder=bob how=TRANSFERRED .*; move=0 holder=alice how=MINTED .*
-    alice trail 99 => REFUSED COIN_UNKNOWN
-    bob define 1 translation => OK defined=translation
-    bob offer 1 french 20 60 => OK offered=french price=20
-    mint offer 1 dear 30 60 => OK .*
-    alice offers 1 => OK provider=bob name=french price=20 seconds=60; provider=mint .*
-    alice request 1 10 hello => REFUSED NOT_OFFERED .*
-    alice#1 request 1 50 good  morning => OK request=alice/.* provider=bob price=20
-    alice#1 request 1 50 good  morning => OK request=$R provider=bob price=20
-    bob show $R => OK state=OPEN provider=bob price=20 text="good  morning"
-    bob#1 reply $R bonjour => OK earned=20
-    alice balance bob => OK 50
-    alice report $R not-answered => REFUSED CLAIM_NOT_SUPPORTED .*
-    alice#2 report $R poor-goods => OK accused=bob report=1
-    alice#2 report $R poor-goods => OK accused=bob report=1
-    """);
+                alice mint 5 alice => REFUSED NOT_THE_MINT
+                mint mint 100 alice 10 => OK minted=100 to=alice coins=1-10
+                mint mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
+                alice send 30 bob => OK sent=30 to=bob coins=1-3
+                alice send 5 bob => REFUSED NO_EXACT_COINS .*
+                alice send -1 bob => INVALID expected an amount, .*
+                alice send 10 nobody => INVALID expected a key .*
+                alice send 10 => INVALID expected send AMOUNT TO
+                alice balance => OK 70
+                alice trail 1 => OK move=1 holder=bob how=TRANSFERRED .*; move=0 holder=alice how=MINTED .*
+                alice trail 99 => REFUSED COIN_UNKNOWN
+                bob define 1 translation => OK defined=translation
+                bob offer 1 french 20 60 => REFUSED NOT_A_MEMBER join the court with a bond before you sell
+                bob join Bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 100, found 30
+                mint mint 100 bob 100 => OK .*
+                mint mint 100 mint 100 => OK .*
+                bob join Bob => OK joined="Bob"
+                mint join Mint => OK .*
+                bob offer 1 french 20 60 => OK offered=french price=20
+                mint offer 1 dear 30 60 => OK .*
+                alice offers 1 => OK provider=bob name=french price=20 seconds=60; provider=mint .*
+                alice request 1 10 hello => REFUSED NOT_OFFERED .*
+                alice#1 request 1 50 good  morning => OK request=alice/.* provider=bob price=20
+                alice#1 request 1 50 good  morning => OK request=$R provider=bob price=20
+                bob show $R => OK state=OPEN provider=bob price=20 text="good  morning"
+                bob#1 reply $R bonjour => OK earned=20
+                alice balance bob => OK 50
+                alice dispute $R => REFUSED NOT_DISPUTABLE
+                """);
+    }
+
+    @Test
+    void disputesAndCitations() throws UsageException {
+        assertDialogue("""
+                mint mint 200 bob 100 => OK .*
+                mint mint 100 alice 10 => OK .*
+                bob join Bob => OK .*
+                bob define 1 translation 3600 => OK defined=translation
+                bob offer 1 french 20 60 => OK .*
+                alice request 1 20 hello => OK .*
+                bob reply $R bonjour => OK in-escrow=20
+                alice accept $R => OK accepted=$R
+                alice request 1 20 hello => OK .*
+                bob reply $R hallo => OK .*
+                alice#1 dispute $R => OK case=1
+                alice#1 dispute $R => OK case=1
+                alice cases => OK case=1 offence="poor goods" claimant=alice accused=bob phase=ANSWER until=2023-11-14T23:13:20Z awaits=bob
+                alice appeal 1 => REFUSED WRONG_PHASE the case is in the phase ANSWER
+                bob concede 1 => OK conceded=1
+                alice verdicts => OK verdict=1 accused=bob evidence=TESTIMONY outcome=CONCEDED claimant=alice .* is conceded."
+                alice verdicts 2 => REFUSED VERDICT_UNKNOWN
+                alice members bob => OK member=bob name="Bob" standing=GOOD bond=100 qos=0.507 score="poor goods: 58 of 320"
+                alice request 1 20 hello => OK .*
+                bob reply $R bonjour => OK .*
+                alice dispute $R => OK case=2
+                bob contest 2 => OK contested=2
+                alice cite bob 3 => REFUSED NOT_A_MEMBER .*
+                bob cite alice -11 => INVALID expected a rating, .*
+                bob cite alice -3 => OK cited=alice rating=-3
+                alice candidates => OK member=bob .*; member=arbiter-.*
+                alice tree => OK member=arbiter-.; .*; member=bob parent=arbiter-.
+                bob enrol alice => REFUSED NOT_THE_AUTHORITY
+                authority enrol alice => OK enrolled=alice
+                authority dismiss alice => OK dismissed=alice
+                authority lift bob it was a mistake => REFUSED NOT_SUSPENDED
+                bob leave => OK bond-returns=2023-12-14T22:13:20Z
+                """);
     }
 
     @Test
@@ -89,48 +131,49 @@ class TextClientTest {
     @Test
     void sensors() throws UsageException {
         assertDialogue("""
-    authority channel hall C 1 alice bob mint => OK sensors=3 tau=1
-    alice reading hall 1 -1.5 3 => OK round=1
-    bob reading hall 1 4 2 => INVALID expected the lower end first
-    bob reading hall 1 2 1e9 => INVALID expected a decimal .*
-    bob#1 reading hall 1 2.0000009 4 => OK round=1
-    bob fuse hall 1 => REFUSED .*
-    mint reading hall 1 8 9 => OK round=1
-    bob fuse hall 1 => OK outcome=FUSED lo=2 hi=3 estimate=2.5 accused=mint
-    bob close hall 2 => REFUSED .*
-    authority close hall 2 => OK closed=2
-    authority close hall 99999 => REFUSED .*
-    bob fuse hall 2 => OK outcome=TOO_FEW_READINGS accused=
-    bob fuse attic 1 => REFUSED UNKNOWN_CHANNEL
-    alice reading hall 1 0 1 => REFUSED ROUND_CLOSED
-    authority channel attic C 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
-    authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"id":"bob","name":"b"}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":0,"maxWidth":9},"estimator":"MEDIAN","closeRule":{"whenComplete":false,"deadlineMicros":0},"firstRound":0}} => OK .*
-    bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
-    bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
-    bob reading attic 1 0 10 => REFUSED DUPLICATE
-    """);
+                authority channel hall C 1 alice bob mint => OK sensors=3 tau=1
+                alice reading hall 1 -1.5 3 => OK round=1
+                bob reading hall 1 4 2 => INVALID expected the lower end first
+                bob reading hall 1 2 1e9 => INVALID expected a decimal .*
+                bob#1 reading hall 1 2.0000009 4 => OK round=1
+                bob fuse hall 1 => REFUSED .*
+                mint reading hall 1 8 9 => OK round=1
+                bob fuse hall 1 => OK outcome=FUSED lo=2 hi=3 estimate=2.5 accused=mint
+                bob close hall 2 => REFUSED .*
+                authority close hall 2 => OK closed=2
+                authority close hall 99999 => REFUSED .*
+                bob fuse hall 2 => OK outcome=TOO_FEW_READINGS accused=
+                bob fuse attic 1 => REFUSED UNKNOWN_CHANNEL
+                alice reading hall 1 0 1 => REFUSED ROUND_CLOSED
+                authority channel attic C 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
+                authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"id":"bob","name":"b"}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":0,"maxWidth":9},"estimator":"MEDIAN","closeRule":{"whenComplete":false,"deadlineMicros":0},"firstRound":0}} => OK .*
+                bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
+                bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
+                bob reading attic 1 0 10 => REFUSED DUPLICATE
+                """);
     }
 
     @Test
     void theFirstOutcomeOfAnIdStandsWhateverTheStateIsLater() throws UsageException {
         assertDialogue("""
-    alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
-    mint#a mint 3 alice => OK minted=3 to=alice coins=1-3
-    mint#a mint  3 alice => OK minted=3 to=alice coins=1-3
-    mint#a mint 4 alice => INVALID this id belongs to another command.*
-    alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
-    alice#b send 3 bob => OK sent=3 to=bob coins=1-3
-    alice#b send 3 bob => OK sent=3 to=bob coins=1-3
-    bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
-    bob define 1 x => OK defined=x
-    bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
-    carol#a execute x => INVALID this key may not use request ids.*
-    authority revoke-ids bob => OK revoked=bob
-    bob#d execute x => INVALID this key may not use request ids.*
-    authority permit-ids bob => OK permitted=bob
-    bob#d execute x => OK "1 x"
-    bob read x => REFUSED NOT_READABLE
-    """);
+                alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
+                mint#a mint 3 alice => OK minted=3 to=alice coins=1-3
+                mint#a mint  3 alice => OK minted=3 to=alice coins=1-3
+                mint#a mint 4 alice => INVALID this id belongs to another command.*
+                alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
+                alice#b send 3 bob => OK sent=3 to=bob coins=1-3
+                alice#b send 3 bob => OK sent=3 to=bob coins=1-3
+                authority enrol bob => OK .*
+                bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
+                bob define 1 x => OK defined=x
+                bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
+                carol#a execute x => INVALID this key may not use request ids.*
+                authority revoke-ids bob => OK revoked=bob
+                bob#d execute x => INVALID this key may not use request ids.*
+                authority permit-ids bob => OK permitted=bob
+                bob#d execute x => OK "1 x"
+                bob read x => REFUSED NOT_READABLE
+                """);
     }
 
     @Test

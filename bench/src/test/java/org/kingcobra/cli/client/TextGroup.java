@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
@@ -33,6 +35,7 @@ final class TextGroup implements AutoCloseable {
     private final AddressBook names = new AddressBook(Maps.toMap(
             StandardServices.CLIENTS, name -> Identities.wellKnown(name).id()));
     private final Map<String, Client> clients = new TreeMap<>();
+    private final AtomicLong bootMillis = new AtomicLong(NOW_MILLIS);
     private final ReplicaGroup group;
 
     TextGroup() throws UsageException {
@@ -41,7 +44,7 @@ final class TextGroup implements AutoCloseable {
                 .toList();
         Genesis genesis = new Genesis(
                 Digest.ZERO.bytes(), replicas.stream().map(Identity::id).toList());
-        List<Mount> mounts = new ArrayList<>(StandardServices.mounts(StandardServices.settings(names.keys()), genesis));
+        List<Mount> mounts = new ArrayList<>(StandardServices.mounts(StandardServices.settings(names.keys())));
         mounts.add(new Mount(Mount.STATE_MACHINE_TAG, "counter", space -> {
             ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
             return (command, context) -> {
@@ -72,7 +75,12 @@ final class TextGroup implements AutoCloseable {
     }
 
     TextClient over(Client client, Set<Verb> allowed) {
-        return new TextClient(client, names, allowed, () -> NOW_MILLIS);
+        Identity identity = Stream.concat(clients.keySet().stream(), StandardServices.CLIENTS.stream())
+                .map(Identities::wellKnown)
+                .filter(each -> each.id().equals(client.id()))
+                .findFirst()
+                .orElseThrow();
+        return new TextClient(client, identity, names, allowed, bootMillis::incrementAndGet);
     }
 
     String run(String name, String command) {

@@ -69,7 +69,11 @@ class TypedVerbsTest {
     private final ServiceHarness group =
             ServiceHarness.with(Services.mount(Inventory::new), zoo, IdempotencyService.mount(ALICE, List.of(ALICE)));
     private final TextClient alice = new TextClient(
-            group.client("alice"), new AddressBook(Map.of("alice", ALICE)), EnumSet.allOf(Verb.class), () -> 0);
+            group.client("alice"),
+            ServiceHarness.identity("alice"),
+            new AddressBook(Map.of("alice", ALICE)),
+            EnumSet.allOf(Verb.class),
+            () -> 0);
 
     /** Each line is "command => reply", where the reply may be a pattern. */
     private void assertDialogue(String dialogue) {

@@ -93,8 +93,7 @@ class RunningGroupIT {
             assertTrue(warning.matches("kingcobra: .*authority.p12 has no password of its own.*\\R"), warning);
         }
         GroupConfig config = GroupConfig.load(folder.resolve(GroupConfig.FILE_NAME));
-        Mount[] mounts =
-                StandardServices.mounts(config.services(), config.genesis()).toArray(Mount[]::new);
+        Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
         IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts)));
     }
 

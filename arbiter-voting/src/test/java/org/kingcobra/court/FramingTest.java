@@ -1,0 +1,69 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.court.CourtFixture.CORRUPT;
+import static org.kingcobra.court.CourtFixture.GOOD;
+import static org.kingcobra.court.CourtFixture.HONEST;
+import static org.kingcobra.court.CourtFixture.PRICE;
+import static org.kingcobra.court.CourtFixture.key;
+
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.client.Judge;
+import org.kingcobra.court.client.Litigant;
+
+/** A rival buys all of an honest seller's goods and disputes them all, with a quarter of 64 arbiters on its side. */
+@Tag("full")
+class FramingTest {
+    /** Without the appeals, the first panels' error of 14 % raises an alarm within this many trades. */
+    private static final int TRADES = 150;
+
+    private static final Litigant.Policy NO_APPEAL = new Litigant.Policy() {
+        @Override
+        public boolean appeals(CourtCase open) {
+            return false;
+        }
+    };
+
+    private static CourtFixture siege(Litigant.Policy defence) {
+        Random random = new Random(1);
+        Judge fallible = matter -> (random.nextInt(20) == 0 ? CORRUPT : HONEST).judge(matter);
+        CourtFixture court = new CourtFixture(IntStream.range(0, 64)
+                .mapToObj(i -> i < 16 ? CORRUPT : fallible)
+                .toList());
+        Party seller = court.seller("seller", 0);
+        seller.follow(defence);
+        Party rival = court.party("rival", 1_000);
+        rival.follow(NO_APPEAL);
+        for (int trade = 0; trade < TRADES && seller.record().standing() != Standing.SUSPENDED; trade++) {
+            rival.dispute(rival.buy(seller, GOOD));
+            court.run();
+        }
+        court.assertSound();
+        return court;
+    }
+
+    @Test
+    void rivalLosesItsMoneyAndSuspendsNobody() {
+        CourtFixture court = siege(Litigant.Policy.DEFAULT);
+        assertEquals(List.of(), court.convictions());
+        assertEquals(1_000 - 5 * TRADES, court.ledger().balance(key("rival")));
+        assertEquals(PRICE * TRADES, court.ledger().balance(key("seller")));
+        long appeals = court.verdicts.stream()
+                .filter(verdict ->
+                        ((Verdict.Decision) verdict.ground()).panels().size() == 2)
+                .count();
+        assertTrue(appeals >= TRADES / 10, () -> "expected wrong first panels, got " + appeals);
+    }
+
+    @Test
+    void sellerThatNeverAppealsCanBeFramed() {
+        assertEquals(1, siege(NO_APPEAL).convictions().size());
+    }
+}

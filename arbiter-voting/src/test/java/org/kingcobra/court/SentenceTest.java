@@ -1,0 +1,275 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.court.CourtFixture.GOOD;
+import static org.kingcobra.court.CourtFixture.GOODS;
+import static org.kingcobra.court.CourtFixture.POOR;
+import static org.kingcobra.court.CourtFixture.PRICE;
+import static org.kingcobra.court.CourtFixture.assertRefused;
+import static org.kingcobra.court.CourtFixture.key;
+import static org.kingcobra.court.CourtFixture.withRoll;
+
+import com.google.common.collect.Iterables;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtCommands.Cite;
+import org.kingcobra.court.CourtCommands.Dismiss;
+import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.Leave;
+import org.kingcobra.court.CourtCommands.Lift;
+import org.kingcobra.court.CourtCommands.Lifted;
+import org.kingcobra.court.CourtCommands.ListLifts;
+import org.kingcobra.court.CourtCommands.LookUpTree;
+import org.kingcobra.court.CourtCommands.SealVote;
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.CloseRule;
+import org.kingcobra.fusion.service.FusionClient;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests;
+import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.fusion.service.ReadingLimits;
+import org.kingcobra.fusion.service.Sensor;
+import org.kingcobra.fusion.service.SignedReading;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.DoubleSpend;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.PaymentSlip;
+import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.exchange.ExchangeClient;
+import org.kingcobra.mac.exchange.ExchangeStatus;
+import org.kingcobra.mac.exchange.LimitOrder;
+import org.kingcobra.mac.exchange.StockExchange;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+
+/** Bonds, proofs, and the sentences that every service honours. */
+class SentenceTest {
+    private static final Duration MONTH = Duration.ofDays(30);
+
+    private final CourtFixture court = withRoll(5, 0, StockExchange.mount(key("authority")));
+    private final Party eve = court.seller("eve", 0);
+    private final Party victim = court.party("victim", 100);
+
+    @AfterEach
+    void theBooksAreRight() {
+        court.assertSound();
+    }
+
+    /** Signs a slip for a new coin, and then gives the coin to an accomplice. */
+    private PaymentSlip promiseAndSpend(Party payer, long value, Party receiver) {
+        CoinId coin = court.authority.call(new Mint(value, 1, payer.key)).first();
+        PaymentSlip slip = PaymentSlip.sign(
+                ServiceHarness.groupId(), payer.identity, 0, List.of(new Spend(coin, 0, receiver.key)), Long.MAX_VALUE);
+        payer.client
+                .execute(Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(coin, 0, key("accomplice")))))
+                .orThrow();
+        return slip;
+    }
+
+    private void redeem(Party receiver, PaymentSlip slip) {
+        assertFalse(new MacClient(receiver.client).redeem(slip).join().orThrow().isPaid());
+        court.pass(Duration.ZERO);
+    }
+
+    @Test
+    void bondPaysTheVictimsAlthoughTheMoneyHasMovedAndTheRestIsBurnt() {
+        PaymentSlip slip = promiseAndSpend(eve, 20, victim);
+        assertEquals(0, eve.balance());
+        redeem(victim, slip);
+        redeem(victim, slip);
+
+        Verdict verdict = Iterables.getOnlyElement(court.convictions());
+        Verdict.Proof proof = (Verdict.Proof) verdict.ground();
+        assertEquals(
+                List.of(eve.key, 100L, 20L, 120L),
+                List.of(verdict.accused(), proof.forfeited(), proof.compensation(), victim.balance()));
+        assertEquals(
+                "",
+                DoubleSpend.decode(proof.evidence())
+                        .match(
+                                spent -> spent.reasonAgainst(ServiceHarness.groupId(), Ed25519.fastest()),
+                                reason -> reason));
+
+        Party second = court.party("second victim", 0);
+        redeem(second, promiseAndSpend(eve, 50, second));
+        assertEquals(50, second.balance());
+        long retired = court.ledger().supply().retired();
+        long minted = court.ledger().supply().minted();
+        court.pass(MONTH);
+        assertEquals(
+                30,
+                court.ledger().supply().retired()
+                        - retired
+                        - (court.ledger().supply().minted() - minted));
+        assertEquals(
+                List.of(Standing.UNBONDED, "", 0L),
+                List.of(eve.record().standing(), eve.record().name(), eve.balance()));
+    }
+
+    @Test
+    void bondOfALeavingMemberIsStillAtStake() {
+        eve.client.call(new Leave());
+        assertRefused(MarketStatus.NOT_A_MEMBER, eve.client, new RegisterOffer(GOODS, "goods", 1, 0, Optional.empty()));
+        court.pass(MONTH.minusDays(1));
+        redeem(victim, promiseAndSpend(eve, 100, victim));
+        court.pass(MONTH);
+        assertEquals(List.of(200L, 0L), List.of(victim.balance(), eve.balance()));
+    }
+
+    @Test
+    void bondComesBackAfterThirtyDays() {
+        eve.client.call(new Cite(victim.key, 5));
+        eve.client.call(new Leave());
+        court.pass(MONTH.minusSeconds(1));
+        assertEquals(0, eve.balance());
+        court.pass(Duration.ofSeconds(1));
+        assertEquals(100, eve.balance());
+        assertEquals(List.of(), new CourtReader(eve.client).citations());
+        assertFalse(eve.client.call(new LookUpTree()).contains(eve.key));
+    }
+
+    @Test
+    void suspendedMemberNeitherSellsNorJudgesNorCitesButStillPays() {
+        court.authority.call(new Enrol(eve.key));
+        IntStream.range(1, 5).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
+        Party seller = court.seller("seller", 100);
+        eve.stop();
+        long sitting = victim.dispute(victim.buy(seller, POOR));
+        court.run();
+        RequestId open = victim.order(eve);
+        redeem(victim, promiseAndSpend(eve, 20, victim));
+
+        assertRefused(
+                MarketStatus.SERVICE_REFUSED, eve.client, new RegisterOffer(GOODS, "goods", 1, 0, Optional.empty()));
+        assertRefused(MarketStatus.SERVICE_REFUSED, eve.client, new ReplyToRequest(open, PRICE, GOOD));
+        assertTrue(
+                assertThrows(RefusedException.class, () -> victim.order(eve)).is(MarketStatus.PROVIDER_OUT_OF_SERVICE));
+        assertRefused(CourtStatus.SUSPENDED, eve.client, new SealVote(sitting, 0, Digest.ZERO));
+        assertRefused(CourtStatus.SUSPENDED, eve.client, new Cite(victim.key, -10));
+        assertRefused(CourtStatus.SUSPENDED, eve.client, new Join("eve again"));
+        assertTrue(new ExchangeClient(eve.client)
+                .sell("ACME", 1, 1, LimitOrder.TimeInForce.values()[0])
+                .join()
+                .is(ExchangeStatus.SUSPENDED));
+        long later = victim.dispute(victim.buy(seller, POOR));
+        court.run();
+        assertEquals(
+                1,
+                ((Verdict.Decision) court.verdict(later).ground())
+                        .panels()
+                        .get(0)
+                        .seats());
+
+        CoinId coin = court.authority.call(new Mint(1, 1, eve.key)).first();
+        eve.client
+                .execute(Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(coin, 0, victim.key))))
+                .orThrow();
+    }
+
+    @Test
+    void authorityLiftsASentenceWithARecordedReason() {
+        PaymentSlip slip = promiseAndSpend(eve, 20, victim);
+        redeem(victim, slip);
+        assertRefused(CourtStatus.NOT_THE_AUTHORITY, eve.client, new Lift(eve.key, "I am sorry"));
+        Lifted lifted = court.authority.call(new Lift(eve.key, "her key was stolen"));
+
+        assertEquals(List.of(lifted), eve.client.call(new ListLifts()));
+        assertEquals(court.convictions().get(0).number(), lifted.verdict());
+        redeem(victim, slip);
+        assertEquals(
+                List.of(Standing.UNBONDED, 80L),
+                List.of(eve.record().standing(), eve.record().bond()));
+        court.authority.call(new Mint(20, 1, eve.key));
+        eve.client.call(new Join("eve"));
+        court.pass(MONTH);
+        assertEquals(Standing.GOOD, eve.record().standing());
+    }
+
+    @Test
+    void keyWithoutABondIsNamedAndSuspendedForThirtyDays() {
+        Party stranger = court.party("stranger", 100);
+        redeem(victim, promiseAndSpend(stranger, 20, victim));
+        assertEquals(
+                List.of(Standing.SUSPENDED, 100L), List.of(stranger.record().standing(), victim.balance()));
+        court.pass(MONTH);
+        stranger.client.call(new Join("stranger"));
+    }
+
+    private FusionConfig channel(String owner, String name) {
+        List<Sensor> sensors = IntStream.range(0, 5)
+                .mapToObj(i -> new Sensor(key("sensor " + i), "S" + i))
+                .toList();
+        ChannelRules rules = new ChannelRules(
+                new ChannelRules.Unit("Cel", 1),
+                sensors,
+                1,
+                ReadingLimits.ANY,
+                Estimator.BI_MIDPOINT,
+                CloseRule.WHEN_COMPLETE,
+                1);
+        return new FusionClient(court.harness.client(owner))
+                .create(name, rules)
+                .join()
+                .orThrow();
+    }
+
+    private void measure(FusionConfig channel, int rounds) {
+        for (long round = 1; round <= rounds; round++) {
+            for (int i = 0; i < 5; i++) {
+                long lo = i == 4 ? 5_000 : i;
+                court.harness.execute(
+                        ServiceHarness.identity("sensor " + i),
+                        new FusionRequests.SubmitReadings(channel, List.of(new Reading(round, lo, lo + 100))));
+            }
+        }
+    }
+
+    @Test
+    void sensorAlarmReachesTheRecordOnlyFromAChannelOfTheAuthority() {
+        measure(channel("eve", "trap"), 6);
+        assertEquals(List.of(), court.convictions());
+        measure(channel("authority", "hall"), 6);
+        Verdict verdict = Iterables.getOnlyElement(court.convictions());
+        assertEquals(
+                List.of(key("sensor 4"), EvidenceClass.STATISTICAL),
+                List.of(verdict.accused(), verdict.evidenceClass()));
+    }
+
+    @Test
+    void sensorThatSignsTwoReadingsIsConvictedByProofInAnyChannel() {
+        FusionConfig channel = channel("eve", "attic");
+        measure(channel, 1);
+        SignedReading told = SignedReading.of(
+                ServiceHarness.identity("sensor 0"),
+                ServiceHarness.groupId(),
+                victim.key,
+                channel,
+                new Reading(1, 500, 600));
+        new FusionClient(victim.client).show(told).join().orThrow();
+        Verdict verdict = Iterables.getOnlyElement(court.convictions());
+        assertEquals(
+                List.of(key("sensor 0"), EvidenceClass.PROOF), List.of(verdict.accused(), verdict.evidenceClass()));
+    }
+}

@@ -1,0 +1,137 @@
+package org.kingcobra.cli.client;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Throwables;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.court.CourtCommands.Attend;
+import org.kingcobra.court.CourtCommands.LookUpRules;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.client.Arbiter;
+import org.kingcobra.court.client.Judge;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "arbiter",
+        description = "Runs an arbiter: it asks a judge about each case for which it is drawn, and votes.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        footer = {
+            "",
+            "A program gets one JSON object on its standard input: offence, claimant, accused, subject, type, request, reply.",
+            "It prints uphold, reject or abstain. --as may name several keys, with commas. See docs/how-to/arbitrate.md."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class ArbiterCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private ConnectionOptions connection;
+
+    @Option(
+            names = "--judge",
+            required = true,
+            paramLabel = "PROGRAM|CLASS",
+            description = "an executable file, or a class that implements Judge")
+    private String judgeName;
+
+    @Option(
+            names = "--class-path",
+            paramLabel = "PATH",
+            split = "${sys:path.separator}",
+            description = "the jars and folders of that class")
+    private List<String> classPath = new ArrayList<>();
+
+    @Override
+    public Integer call() throws UsageException, IOException {
+        if (connection.signer == null) {
+            throw new UsageException("expected --as NAME: the arbiter's key, such as arbiter-1");
+        }
+        return run(Splitter.on(',').splitToList(connection.signer));
+    }
+
+    /** Starts the first arbiter, and keeps its connection open around the others. */
+    private int run(List<String> signers) throws UsageException, IOException {
+        if (signers.isEmpty()) {
+            return ClientCommand.untilInterrupted();
+        }
+        String name = signers.get(0);
+        Function<Duration, Judge> judges = judges();
+        connection.signer = name;
+        return connection.connected(Set.of(), this::waitForGroup, text -> {
+            Client client = text.client();
+            Answer<Answer.Done> attended = client.submit(new Attend()).join();
+            if (!attended.isDone()) {
+                throw new UsageException("the group does not know " + name + " as an arbiter ("
+                        + attended.status().name() + "): run kingcobra client --as authority enrol " + name);
+            }
+            Judge judge =
+                    announcing(name, judges.apply(client.call(new LookUpRules()).responseTime()));
+            Client.Subscription voting =
+                    new Arbiter(client, ConnectionOptions.identity(connection.config(), name), judge).start();
+            try (voting) {
+                say(name + " waits for cases");
+                return run(signers.subList(1, signers.size()));
+            }
+        });
+    }
+
+    /** Makes a judge from the time that the court allows for a vote. */
+    private Function<Duration, Judge> judges() throws UsageException {
+        if (ExternalProgram.exists(judgeName)) {
+            return time -> new ProgramJudge(new ExternalProgram(List.of(judgeName), time.dividedBy(2)));
+        }
+        try {
+            Judge judge = Class.forName(judgeName, true, ServiceOptions.loader(classPath))
+                    .asSubclass(Judge.class)
+                    .getConstructor()
+                    .newInstance();
+            return time -> judge;
+        } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
+            throw new UsageException(SafeText.line(
+                    "expected as --judge an executable file such as ./judge.sh, or a public class on --class-path "
+                            + "that implements Judge, with a public constructor (" + Throwables.getRootCause(e) + ")"));
+        }
+    }
+
+    private Judge announcing(String name, Judge judge) {
+        return matter -> {
+            Vote vote = judge.judge(matter);
+            say(name + " votes " + vote + " on " + SafeText.of(matter.offence()) + " by " + matter.accused());
+            return vote;
+        };
+    }
+
+    private void waitForGroup(NotSentException absent) {
+        say("waiting for the group: " + absent.getMessage());
+    }
+
+    private void say(String line) {
+        spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new ArbiterCommand();
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package org.kingcobra.cli.client;
+
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.advice.ReportingTree;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.client.Interpreter.Plan;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.CourtCommands.Appeal;
+import org.kingcobra.court.CourtCommands.Cite;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Dismiss;
+import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.Leave;
+import org.kingcobra.court.CourtCommands.Lift;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtCommands.LookUpTree;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.court.client.Litigant;
+
+/** The {@link Interpreter}'s verbs for the court. */
+record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
+    private static final int LISTED_CASES = 100;
+    private static final int LISTED_VERDICTS = 24;
+
+    Plan command(Verb verb, List<String> words) {
+        return switch (verb) {
+            case JOIN -> new Plan(new Join(words.get(0)), "joined=" + quoted(words.get(0)));
+            case LEAVE -> new Plan(new Leave(), "");
+            case ACCEPT -> new Plan(new AcceptGoods(names.request(words.get(0))), "accepted=" + words.get(0));
+            case DISPUTE -> new Plan(litigant.disputeCommand(names.request(words.get(0))), "");
+            case CONTEST ->
+                new Plan(
+                        litigant.contestCommand(Interpreter.value(client.submit(new LookUpCase(caseNumber(words))))),
+                        "contested=" + caseNumber(words));
+            case CONCEDE -> new Plan(new Concede(caseNumber(words)), "conceded=" + caseNumber(words));
+            case APPEAL -> new Plan(new Appeal(caseNumber(words)), "appealed=" + caseNumber(words));
+            case CITE -> cite(words);
+            case ENROL -> new Plan(new Enrol(names.key(words.get(0))), "enrolled=" + words.get(0));
+            case DISMISS -> new Plan(new Dismiss(names.key(words.get(0))), "dismissed=" + words.get(0));
+            case LIFT -> new Plan(new Lift(names.key(words.get(0)), words.get(1)), "lifted=" + words.get(0));
+            default -> throw new AssertionError(verb + " is no command of the court");
+        };
+    }
+
+    private Plan cite(List<String> words) {
+        int rating = Ints.saturatedCast(Interpreter.number("a rating", words.get(1), -Cite.RATING_MAX));
+        return new Plan(new Cite(names.key(words.get(0)), rating), "cited=" + words.get(0) + " rating=" + rating);
+    }
+
+    static long caseNumber(List<String> words) {
+        return Interpreter.number("a number", words.get(0), 1);
+    }
+
+    String query(Verb verb, List<String> words) {
+        CourtReader court = new CourtReader(client);
+        try {
+            Stream<String> rows = switch (verb) {
+                case MEMBERS ->
+                    (words.isEmpty()
+                                    ? court.members()
+                                    : List.of(client.call(new LookUpMember(names.key(words.get(0))))))
+                            .stream().map(this::row);
+                case CANDIDATES ->
+                    court.members().stream()
+                            .filter(member -> member.standing() == Standing.GOOD)
+                            .sorted(Comparator.comparingInt(
+                                    member -> -member.availability().qosMillionths()))
+                            .map(this::row);
+                case TREE -> tree(client.call(new LookUpTree()));
+                case CASES -> court.openCases(LISTED_CASES).stream().map(this::row);
+                case VERDICTS ->
+                    words.isEmpty()
+                            ? Stream.concat(
+                                            court.convictions(LISTED_VERDICTS).stream(),
+                                            court.decisions(LISTED_VERDICTS).stream())
+                                    .map(this::row)
+                            : Stream.of(row(client.call(new LookUpVerdict(caseNumber(words)))));
+                default -> throw new AssertionError(verb + " is no query of the court");
+            };
+            return rows.collect(Collectors.joining("\n"));
+        } catch (RefusedException e) {
+            throw new Interpreter.RefusedException(e.status().name());
+        }
+    }
+
+    private Stream<String> tree(List<ClientId> ranked) {
+        return IntStream.range(0, ranked.size())
+                .mapToObj(position -> "member=" + names.name(ranked.get(position))
+                        + (position == 0 ? "" : " parent=" + names.name(ranked.get(ReportingTree.parent(position)))));
+    }
+
+    private String row(MemberRecord member) {
+        StringBuilder row = new StringBuilder("member=" + names.name(member.key()) + " name=" + quoted(member.name())
+                + " standing=" + member.standing() + " bond=" + member.bond() + " qos="
+                + BigDecimal.valueOf(member.availability().qosMillionths() / 1_000, 3));
+        member.availability()
+                .attendance()
+                .ifPresent(attendance -> row.append(" arbiter-last-seen=")
+                        .append(attendance.lastSeen().map(CourtVerbs::seconds).orElse("never")));
+        member.leavesAt().ifPresent(time -> row.append(" leaves=").append(seconds(time)));
+        member.integrity()
+                .sentence()
+                .ifPresent(sentence -> row.append(" verdict=" + sentence.verdict() + " offence="
+                        + quoted(sentence.offence()) + " until=" + seconds(sentence.until())));
+        member.integrity()
+                .scores()
+                .forEach(score -> row.append(" score=")
+                        .append(quoted(score.offence() + ": " + score.points() + " of "
+                                + 16 * score.test().thresholdBits())));
+        member.notes()
+                .forEach(note -> row.append(" note=")
+                        .append(quoted(note.kind() + " of " + note.type() + ": " + note.observed())));
+        return row.toString();
+    }
+
+    private String row(CourtCase open) {
+        Matter matter = open.matter();
+        return "case=" + open.number() + " offence=" + quoted(matter.offence()) + " claimant="
+                + names.name(matter.claimant()) + " accused="
+                + names.name(matter.accused()) + " phase=" + open.phase() + " until=" + seconds(open.deadline())
+                + " awaits="
+                + open.awaited().stream().map(names::name).collect(Collectors.joining(","));
+    }
+
+    String row(Verdict verdict) {
+        return "verdict=" + verdict.number() + " accused=" + names.name(verdict.accused()) + " evidence="
+                + verdict.evidenceClass()
+                + verdict.outcome().map(outcome -> " outcome=" + outcome).orElse("")
+                + verdict.victim()
+                        .map(victim -> (verdict.outcome().isPresent() ? " claimant=" : " victim=") + names.name(victim))
+                        .orElse("")
+                + " at=" + seconds(verdict.at()) + " why=" + quoted(verdict.explanation());
+    }
+
+    private static String seconds(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private static String quoted(String text) {
+        return TextReply.quoted(ByteString.copyFromUtf8(text));
+    }
+}

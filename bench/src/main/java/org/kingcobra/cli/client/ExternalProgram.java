@@ -1,0 +1,77 @@
+package org.kingcobra.cli.client;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A user's program that gets one input on its standard input, and answers on its standard output. Its standard error is ours.
+ *
+ * @param command the program and its arguments; no shell reads them
+ * @param timeout after which the program is ended
+ */
+record ExternalProgram(List<String> command, Duration timeout) {
+    /** Whether the name is that of an executable file, here or on the PATH. */
+    static boolean exists(String name) {
+        Stream<String> folders = name.contains(File.separator)
+                ? Stream.of("")
+                : Splitter.on(File.pathSeparatorChar)
+                        .splitToStream(System.getenv().getOrDefault("PATH", ""));
+        return folders.map(folder -> Path.of(folder, name))
+                .anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+    }
+
+    /**
+     * Runs the program once. Input and output pass through files, so a program that neither reads nor ends cannot block this.
+     *
+     * @throws UncheckedIOException if it cannot start, takes too long, ends with a status other than 0, or writes too much
+     */
+    ByteString run(ByteString input, int outputBytesMax) {
+        try {
+            Path in = Files.createTempFile("kingcobra", ".in");
+            Path out = Files.createTempFile("kingcobra", ".out");
+            try {
+                Files.write(in, input.toByteArray());
+                await(new ProcessBuilder(command)
+                        .redirectInput(in.toFile())
+                        .redirectOutput(out.toFile())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start());
+                if (Files.size(out) > outputBytesMax) {
+                    throw new IOException("expected at most " + outputBytesMax + " bytes from " + command.get(0)
+                            + ", got " + Files.size(out));
+                }
+                return ByteString.copyFrom(Files.readAllBytes(out));
+            } finally {
+                Files.delete(in);
+                Files.delete(out);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    private void await(Process process) throws IOException {
+        try {
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException(command.get(0) + " has not ended within " + timeout.toSeconds() + " s");
+            } else if (process.exitValue() != 0) {
+                throw new IOException(command.get(0) + " has ended with status " + process.exitValue());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the wait for " + command.get(0) + " was interrupted", e);
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+import java.util.List;
+import org.kingcobra.bft.*;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.*;
+import org.kingcobra.court.*;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.mac.*;
+
+/** A box office names an offence of its own: to reserve a seat while the last one is unpaid. Needs arbiter-voting. */
+public class Hoarder {
+    static final Offence HOARDING = Offence.named("hoarding");
+    record Reserve(int seat) implements Command<Answer.Done> {}
+    record Confirm() implements Command<Answer.Done> {}
+    enum Refusal { SUSPENDED }
+
+    Hoarder(Definition service) {
+        ServiceMap<ClientId, Integer> unpaid = service.map("unpaid", ClientId.class, Integer.class);
+        service.action(Reserve.class, (reserve, call) -> {
+            call.require(call.standing(call.client()) != Standing.SUSPENDED, Refusal.SUSPENDED);
+            HOARDING.observe(call, call.client(), unpaid.contains(call.client())); // one call, good or bad
+            unpaid.put(call.client(), reserve.seat());
+        });
+        service.action(Confirm.class, (confirm, call) -> unpaid.remove(call.client()));
+    }
+
+    public static void main(String[] arguments) {
+        ClientId authority = Identities.generate().id();
+        try (ReplicaGroup group = Replicas.embedded(4, Ledger.mount(LedgerConfiguration.usual(authority, 1_000)),
+                Court.mount(CourtRules.usual(authority, List.of())), Services.mount(Hoarder::new))) {
+            Client hoarder = group.client(Identities.generate());
+            int seats = 0;
+            while (hoarder.submit(new Reserve(seats)).join().isDone()) {
+                seats++;
+            }
+            Verdict verdict = new CourtReader(hoarder).convictions(1).get(0);
+            System.out.println(verdict.offence() + " after " + seats + " seats"); // prints: hoarding after 7 seats
+        }
+    }
+}
