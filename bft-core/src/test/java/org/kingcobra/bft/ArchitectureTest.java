@@ -112,7 +112,7 @@ class ArchitectureTest {
                     Map.entry(ROOT + ".time", "bft schema service state"),
                     Map.entry(ROOT + ".idempotency", "bft schema service state"),
                     Map.entry(ROOT + ".metrics", "bft"),
-                    Map.entry(ROOT + ".verify", "bft crypto execution membership order wire"),
+                    Map.entry(ROOT + ".verify", "backup bft crypto execution log membership order wire"),
                     Map.entry(INTERNAL + ".wire", ""),
                     Map.entry(INTERNAL + ".engine", "bft"),
                     Map.entry(INTERNAL + ".order", "crypto membership wire"),
@@ -198,6 +198,8 @@ class ArchitectureTest {
                     GroupConfig.class,
                     ReplicaOptions.class,
                     Replicas.Networking.class))) // the user's folders
+            .and()
+            .haveNameNotMatching(".*\\.verify\\.(Fork|Folder)Audit(\\$.*)?") // reads the folders of replicas
             .and(not(REAL_FILES))
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net..")

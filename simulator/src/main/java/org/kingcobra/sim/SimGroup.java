@@ -88,7 +88,7 @@ final class SimGroup {
         return new SimReplica(this, seat, newDisk("twin disk " + seat));
     }
 
-    private SimDisk newDisk(String name) {
+    SimDisk newDisk(String name) {
         SimDisk disk = new SimDisk(queue, RandomStream.named(seed, name));
         FirstBoot.init(disk);
         disk.settle();

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -122,7 +123,11 @@ final class SimReplica {
         }
         ReplicaConfig parts = parts();
         LogSettings log = new LogSettings(
-                group.parties().groupId().bytes(), group.chance(seat), Facts.SEGMENT_BYTES, format.start());
+                new LogOwner(group.parties().groupId(), seat, group.parties().groupId()).encode(),
+                group.chance(seat),
+                Facts.SEGMENT_BYTES,
+                format.start(),
+                Facts.RING);
         Digest nonce = Digest.hasher().add(seat).add(group.chance(seat)).digest();
         Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
         if (start.isPresent()) {

@@ -100,7 +100,12 @@ public final class ConfigurationChain {
 
     /** This chain as it was before the first reconfiguration. */
     public ConfigurationChain genesisOnly() {
-        return new ConfigurationChain(group, links.subList(0, 1));
+        return upTo(0);
+    }
+
+    /** This chain without the configurations after one that it holds. */
+    public ConfigurationChain upTo(long number) {
+        return new ConfigurationChain(group, links.subList(0, Math.toIntExact(number + 1)));
     }
 
     public Digest groupId() {

@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.order.Evidence;
@@ -195,9 +196,7 @@ final class ProofCheck {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "its votes are damaged, are not signed by a replica of the group, or break no rule"));
         Evidence evidence = MessageCodec.decodeEvidence(part).orElseThrow();
-        ReplicaFault.Kind kind = evidence instanceof Evidence.Equivocation
-                ? ReplicaFault.Kind.VOTED_TWICE
-                : ReplicaFault.Kind.PROPOSED_A_FORGERY;
+        ReplicaFault.Kind kind = HostValidation.kindOf(evidence);
         return new Culprit(key, evidence.accused(), kind, evidence.slot().sequence(), Optional.empty());
     }
 

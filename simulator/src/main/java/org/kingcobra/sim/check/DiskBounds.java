@@ -5,6 +5,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.kernel.SimDisk;
@@ -19,6 +20,8 @@ import org.kingcobra.sim.kernel.SimDisk.DiskUse;
  *
  * <p>Page files may be older; those of one snapshot hold at most twice as much as the largest. Files from before a crash
  * may stay until as many checkpoints have settled again. Nothing settles on a disk that is full or fails.
+ *
+ * <p>The ring of votes has a fixed bound of its own.
  */
 final class DiskBounds implements Check {
     /** The newest settled one and the four before. */
@@ -135,7 +138,10 @@ final class DiskBounds implements Check {
         SimDisk disk = facts.seats().disk(seat);
         settle(here, disk);
         facts.seats().regency(seat).ifPresent(now -> here.regencies.merge(now.membership(), now.regency(), Math::max));
-        DiskUse use = disk.use();
+        DiskUse all = disk.use();
+        DiskUse ring = disk.ringUse();
+        expect(atMicros, seat, ring, allowedRing(disk));
+        DiskUse use = new DiskUse(all.bytes() - ring.bytes(), all.files() - ring.files(), all.oldestMicros());
         int enough = here.settled.size() - SETTLED_NEEDED;
         long behind = 0;
         if (enough >= 0) {
@@ -166,6 +172,14 @@ final class DiskBounds implements Check {
                 logged + checkpoints * snapshot + disk.largestFile("first-"),
                 (int) (2 * segments + 2 * checkpoints + PAGE_FILES + TOKENS),
                 behind);
+    }
+
+    /** The current ring, and one for each divergence that has left a note.  */
+    private static DiskUse allowedRing(SimDisk disk) {
+        int notes = disk.largestFile("diverged-") > 0 ? VoteRing.KEPT_RINGS : 0;
+        int files = (1 + notes) * Facts.RING.files();
+        long fileBytes = Math.max(Facts.RING.fileBytes(), disk.largestWrite("votes-"));
+        return new DiskUse(files * fileBytes + (long) notes * disk.largestFile("diverged-"), files + notes, 0);
     }
 
     private void expect(long atMicros, int seat, DiskUse use, DiskUse allowed) {

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -42,6 +43,9 @@ public record Facts(
         Supplier<Membership> first) {
     /** How large a file of a replica's log may grow before the next one begins: small, so that there are several. */
     public static final int SEGMENT_BYTES = 1 << 14;
+
+    /** A replica's ring of votes: small, so that long runs overwrite it. */
+    public static final VoteRing.Capacity RING = new VoteRing.Capacity(4, 1 << 17, 1 << 13);
 
     /** Whether all is expected of it: it neither misbehaves nor has forgotten what it may have voted. */
     public boolean isCorrect(int seat) {

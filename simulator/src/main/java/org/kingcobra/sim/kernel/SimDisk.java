@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.state.ArchiveStore;
 
 /**
@@ -177,8 +178,8 @@ public final class SimDisk implements Storage {
         if (!takesWrites()) {
             return full ? Outcome.NO_SPACE : Outcome.FAILED;
         }
-        written = new TreeMap<>();
-        synced = new TreeMap<>();
+        written.keySet().removeIf(file -> !VoteRing.holds(file));
+        synced = new TreeMap<>(Maps.filterKeys(synced, VoteRing::holds));
         return Outcome.WRITTEN;
     }
 
@@ -223,11 +224,17 @@ public final class SimDisk implements Storage {
         long oldestMicros = Long.MAX_VALUE;
         for (Map.Entry<String, Writes> file : written.entrySet()) {
             bytes += file.getValue().size();
-            if (!file.getKey().startsWith(PAGES)) {
+            if (!file.getKey().startsWith(PAGES) && !VoteRing.holds(file.getKey())) {
                 oldestMicros = Math.min(oldestMicros, begunMicros.getOrDefault(file.getKey(), 0L));
             }
         }
         return new DiskUse(bytes, written.size(), oldestMicros);
+    }
+
+    /** The part of {@link #use} that is the ring of votes. */
+    public DiskUse ringUse() {
+        Map<String, Writes> ring = Maps.filterKeys(written, VoteRing::holds);
+        return new DiskUse(ring.values().stream().mapToLong(Writes::size).sum(), ring.size(), Long.MAX_VALUE);
     }
 
     /** How many syncs were asked for. */
@@ -410,7 +417,7 @@ public final class SimDisk implements Storage {
     /**
      * What a disk holds.
      *
-     * @param oldestMicros when the oldest of its files was begun, pages of a state aside: these stay until the state changes there
+     * @param oldestMicros when the oldest of its files was begun, except pages of a state and the ring of votes, which stay longer
      */
     public record DiskUse(long bytes, int files, long oldestMicros) {}
 }

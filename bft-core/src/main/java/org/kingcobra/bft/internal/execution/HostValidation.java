@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
@@ -160,6 +161,16 @@ public final class HostValidation implements Validation {
         return evidence.isSigned(membership)
                 && (!(evidence instanceof Evidence.ForgedEnvelope forged)
                         || check.isForged(forged.batch().envelopes().get(forged.index())));
+    }
+
+    /** The offence that evidence is about. */
+    public static ReplicaFault.Kind kindOf(Evidence evidence) {
+        if (evidence instanceof Evidence.HiddenLock) {
+            return ReplicaFault.Kind.HID_A_LOCK;
+        }
+        return evidence instanceof Evidence.Equivocation
+                ? ReplicaFault.Kind.VOTED_TWICE
+                : ReplicaFault.Kind.PROPOSED_A_FORGERY;
     }
 
     /** The key that encoded evidence convicts: the one that had the seat when it signed. */

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.log;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -200,10 +202,11 @@ public final class FileStorage implements Storage, AutoCloseable {
                 return Outcome.NO_SPACE;
             }
             Path target = setAside.begin(reason, lastSequence);
-            for (Content content : files.values()) {
+            Map<String, Content> moving = Maps.filterKeys(files, file -> !VoteRing.holds(file));
+            for (Content content : moving.values()) {
                 folder.forget(content.file);
             }
-            files.clear();
+            moving.clear();
             setAside.finish(target);
             return Outcome.WRITTEN;
         } catch (IOException e) {

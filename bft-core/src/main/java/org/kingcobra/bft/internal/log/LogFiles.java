@@ -13,6 +13,8 @@ final class LogFiles {
     static final String MARKS = "marks-";
     static final String SNAPSHOT = "snapshot-";
     static final String PAGES = "pages-";
+    static final String VOTES = "votes-";
+    static final String DIVERGED = "diverged-";
 
     private static final int DIGITS = 16;
 

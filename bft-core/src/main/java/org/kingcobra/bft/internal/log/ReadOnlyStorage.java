@@ -17,8 +17,16 @@ import org.kingcobra.bft.state.ArchiveStore;
 public final class ReadOnlyStorage implements Storage {
     private final Path folder;
 
+    private final long fileBytesMax;
+
     public ReadOnlyStorage(Path folder) {
+        this(folder, Long.MAX_VALUE);
+    }
+
+    /** For a folder that is not trusted: reading a larger file throws {@link UncheckedIOException}. */
+    public ReadOnlyStorage(Path folder, long fileBytesMax) {
         this.folder = folder;
+        this.fileBytesMax = fileBytesMax;
     }
 
     @Override
@@ -47,8 +55,11 @@ public final class ReadOnlyStorage implements Storage {
         return read(folder.resolve(file));
     }
 
-    private static ByteString read(Path path) {
+    private ByteString read(Path path) {
         try {
+            if (Files.size(path) > fileBytesMax) {
+                throw new IOException("expected at most " + fileBytesMax + " bytes");
+            }
 
             return UnsafeByteOperations.unsafeWrap(Files.readAllBytes(path));
         } catch (NoSuchFileException e) {

@@ -319,8 +319,9 @@ final class ReplicaFolder implements Closeable {
 
         /** How many zeros would be of use now that it was synced. */
         long wantsAhead() {
-            if (path.getFileName().toString().startsWith(LogFiles.PAGES)) {
-                return 0; // it grows by megabytes, so zeros would double the writes
+            String name = path.getFileName().toString();
+            if (name.startsWith(LogFiles.PAGES) || VoteRing.holds(name)) {
+                return 0; // it grows in large steps, so zeros would double the writes
             }
             long ahead = Math.min(AHEAD_BYTES_MAX, Math.max(AHEAD_BYTES_MIN, written));
             boolean isOfUse = wasSynced && allocated - written < ahead / 2;

@@ -32,6 +32,7 @@ public final class ReplicaLog {
     private final SnapshotFiles snapshots;
     private final SyncMarks marks;
     private final ArchiveFiles archive;
+    private final VoteRing ring;
 
     private Optional<SnapshotFiles.Writing> writing = Optional.empty();
     private long sliceBytes;
@@ -68,6 +69,7 @@ public final class ReplicaLog {
         this.snapshots = found.snapshots();
         this.marks = new SyncMarks(storage);
         this.archive = new ArchiveFiles(storage);
+        this.ring = new VoteRing(storage, settings, found.recovered().records());
         this.isAlive = found.recovered().damage().isComplete();
         deleteUnreadableSnapshots(found.recovered().snapshot());
         found.recovered()
@@ -225,7 +227,29 @@ public final class ReplicaLog {
         } else {
             writes++; // A failed write counts too: the sync that follows reports the failure.
         }
+        if (outcome == Storage.Outcome.WRITTEN && ring.add(entry)) {
+            writeRing();
+        }
         return outcome;
+    }
+
+    private void writeRing() {
+        writes += ring.write() ? 1 : 0;
+    }
+
+    /**
+     * The replica has diverged at a checkpoint, so its ring of votes must not be overwritten.
+     *
+     * @return the name of the file that says so; empty if the disk has refused it
+     */
+    public Optional<String> keepVotes(long checkpoint) {
+        writes++;
+        return ring.keep(checkpoint);
+    }
+
+    /** Whether a full or failing disk has cost the ring of votes some records since the start. */
+    public boolean hasDroppedVotes() {
+        return ring.hasDroppedVotes();
     }
 
     /**
@@ -308,6 +332,9 @@ public final class ReplicaLog {
             syncedSnapshots.headMap(newest).clear();
             snapshots.sequences().headSet(newest).forEach(this::drop);
         }
+        if (deletions.isEmpty() && ring.shrink()) {
+            writes++;
+        }
     }
 
     private boolean isKept(long sequence) {
@@ -319,6 +346,7 @@ public final class ReplicaLog {
     }
 
     private Storage.Outcome cut(Optional<Certificate> checkpoint) {
+        writeRing();
         Storage.Outcome outcome = checkpoint.map(writer::cut).orElseGet(writer::carryOn);
         if (outcome == Storage.Outcome.WRITTEN) {
             writes++;
@@ -418,8 +446,10 @@ public final class ReplicaLog {
      *     frames of the log
      * @param segmentBytes a file is ended when it has grown to this
      * @param format what is written, and the newest version that is read
+     * @param ring how many votes outlive the log
      */
-    public record LogSettings(ByteString owner, long salt, int segmentBytes, FormatVersion format) {
+    public record LogSettings(
+            ByteString owner, long salt, int segmentBytes, FormatVersion format, VoteRing.Capacity ring) {
         public static final int SEGMENT_BYTES = 64 << 20;
 
         public LogSettings {
@@ -429,11 +459,11 @@ public final class ReplicaLog {
         }
 
         public LogSettings(ByteString owner, long salt, int segmentBytes) {
-            this(owner, salt, segmentBytes, FormatVersion.NEWEST);
+            this(owner, salt, segmentBytes, FormatVersion.NEWEST, VoteRing.Capacity.DEFAULT);
         }
 
         public LogSettings writing(FormatVersion other) {
-            return new LogSettings(owner, salt, segmentBytes, other);
+            return new LogSettings(owner, salt, segmentBytes, other, ring);
         }
     }
 }

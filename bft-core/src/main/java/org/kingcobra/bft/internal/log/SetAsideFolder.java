@@ -102,11 +102,12 @@ public final class SetAsideFolder {
         return folder;
     }
 
-    /** Moves every file of the replica but its lock. */
+    /** Moves every file of the replica but its lock and its ring of votes. */
     void finish(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(replica)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (!file.endsWith(ReplicaFolder.LOCK)) {
+                if (!file.endsWith(ReplicaFolder.LOCK)
+                        && !VoteRing.holds(file.getFileName().toString())) {
                     Files.move(file, folder.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
                 }
             }

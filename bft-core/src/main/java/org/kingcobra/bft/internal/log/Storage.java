@@ -50,7 +50,7 @@ public interface Storage {
 
     /**
      * Moves all {@link #files} out of the log's sight, and keeps them for {@code kingcobra recover}. It returns when that is
-     * on disk, and a crash leaves all of them in one place or the other. The archive stays where it is.
+     * on disk, and a crash leaves all of them in one place or the other. The archive and the {@link VoteRing} stay where they are.
      *
      * @param reason for the operator
      * @param lastSequence the highest batch that the files know of; {@link Long#MAX_VALUE} if nothing can replace them

@@ -241,7 +241,7 @@ public sealed interface Message {
             return vote.replica();
         }
 
-        boolean isSigned(Membership membership, Slot regency) {
+        public boolean isSigned(Membership membership, Slot regency) {
             return vote.kind() == SignedKind.STOP_DATA
                     && vote.slot().equals(regency)
                     && vote.digest().equals(Digest.of(body))

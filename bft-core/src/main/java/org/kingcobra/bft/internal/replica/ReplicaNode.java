@@ -53,6 +53,7 @@ public final class ReplicaNode {
     private final TreeMap<Integer, Event> linkChanges = new TreeMap<>();
 
     private boolean isSyncing;
+    private boolean hasWarnedOfVotes;
     private long retryMicros;
     private long nowMicros;
 
@@ -185,6 +186,11 @@ public final class ReplicaNode {
         } else {
             stage.tick();
             happen(new Event.Tick());
+        }
+        if (!hasWarnedOfVotes && log.filter(ReplicaLog::hasDroppedVotes).isPresent()) {
+            hasWarnedOfVotes = true;
+            around.warn(
+                    "has dropped old votes, because its disk is full or fails. 'kingcobra audit' then reaches less far back: make room");
         }
         syncIf(barrier.wantsSync()); // Also on a full disk: a sync lets old files be deleted.
     }
@@ -373,6 +379,10 @@ public final class ReplicaNode {
         @Override
         public void diverged(Effect.Diverged effect) {
             around.diverged(effect.checkpoint().sequence());
+            log.ifPresent(kept -> around.warn(kept.keepVotes(effect.checkpoint().sequence())
+                    .map(note -> "keeps its votes until you delete its file " + note
+                            + ". If the service is deterministic, run 'kingcobra audit' on the folders of all replicas")
+                    .orElse("has no room to keep its votes: copy its folder now, for 'kingcobra audit'")));
             stage.need(effect.checkpoint());
         }
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
+import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.MessageCodec;
@@ -63,12 +64,7 @@ final class PeerLog {
     }
 
     static ReplicaFault fault(Evidence evidence, ByteString encoded) {
-        ReplicaFault.Kind kind = evidence instanceof Evidence.Equivocation
-                ? ReplicaFault.Kind.VOTED_TWICE
-                : evidence instanceof Evidence.HiddenLock
-                        ? ReplicaFault.Kind.HID_A_LOCK
-                        : ReplicaFault.Kind.PROPOSED_A_FORGERY;
-        return new ReplicaFault(kind, evidence.accused(), encoded);
+        return new ReplicaFault(HostValidation.kindOf(evidence), evidence.accused(), encoded);
     }
 
     /** The key that one of these proofs is against. Its seat may have had several. */

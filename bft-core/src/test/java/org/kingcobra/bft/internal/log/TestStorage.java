@@ -133,8 +133,8 @@ public final class TestStorage implements Storage {
             return Outcome.NO_SPACE;
         }
         setAside.add(new SetAside(reason, lastSequence, new TreeMap<>(files)));
-        files.clear();
-        synced.clear();
+        files.keySet().removeIf(file -> !VoteRing.holds(file));
+        synced.keySet().removeIf(file -> !VoteRing.holds(file));
         return Outcome.WRITTEN;
     }
 

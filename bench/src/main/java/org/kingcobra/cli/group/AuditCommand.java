@@ -1,0 +1,116 @@
+package org.kingcobra.cli.group;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.verify.ForkAudit;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "audit",
+        description = "Compares the folders of replicas, finds a fork of their history, and names the faulty replicas.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        footer = {
+            "",
+            "It only reads the folders, so the replicas may be running. Give it as many as you can get.",
+            "",
+            "Exit status: 0, 1 after a fork or a faulty replica, 2 for wrong usage or nothing to compare."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class AuditCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "FOLDER",
+            description = "a replica's folder, or a folder that holds several")
+    private List<Path> folders;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "the group.yaml whose keys count (default: the group that all folders name)")
+    private Optional<Path> configFile = Optional.empty();
+
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "gets a proof against each faulty replica, for 'kingcobra verify'")
+    private Optional<Path> proofFolder = Optional.empty();
+
+    @Option(names = "--json", description = "one JSON object instead of text")
+    private boolean json;
+
+    @Override
+    public Integer call() throws UsageException, IOException {
+        Optional<GroupConfig> config = GroupFileOptions.checked(() -> configFile.map(GroupConfig::load));
+        ForkAudit audit;
+        try {
+            if (proofFolder.isPresent()) {
+                Files.createDirectories(proofFolder.get());
+            }
+            audit = config.isPresent() ? ForkAudit.of(folders, config.get().chain()) : ForkAudit.of(folders);
+        } catch (IOException e) {
+            throw new UsageException(SafeText.line("nothing was audited: " + RecoverCommand.describe(e)));
+        }
+        AuditReport report = new AuditReport(audit, writeProofs(audit));
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            report.printJson(out);
+        } else {
+            report.lines().forEach(line -> out.print(SafeText.line(line) + "\n"));
+        }
+        out.flush();
+        if (!audit.forks().isEmpty() || !audit.faulty().isEmpty()) {
+            return ExitCode.FOUND_WRONG;
+        }
+        return audit.comparedBatches() > 0 ? ExitCode.OK : ExitCode.USAGE;
+    }
+
+    /** A file is named after its content, so a later audit replaces no other proof. */
+    private Map<ClientId, Path> writeProofs(ForkAudit audit) throws UsageException {
+        Map<ClientId, Path> files = new LinkedHashMap<>();
+        if (proofFolder.isPresent()) {
+            for (ForkAudit.FaultyVoter faulty : audit.faulty()) {
+                ByteString proof = ProofFile.of(faulty.fault(), audit.chain()).encode();
+                Path file = proofFolder
+                        .get()
+                        .resolve("replica-" + faulty.fault().replica() + "-"
+                                + Digest.of(proof).abbreviated() + ProofFile.EXTENSION);
+                OutputFile.write(file, proof.toByteArray());
+                files.put(faulty.key(), file);
+            }
+        }
+        return files;
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new AuditCommand();
+        }
+    }
+}
