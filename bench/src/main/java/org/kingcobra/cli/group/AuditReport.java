@@ -52,10 +52,10 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
 
     private static List<String> describe(Fork fork) {
         List<String> lines = new ArrayList<>();
-        lines.add("The history " + fork.history().abbreviated() + " has FORKED at batch " + fork.sequence()
-                + ", or earlier than the folders reach. Quorums have decided different batches there:");
+        lines.add("The history " + fork.history().abbreviated() + " has FORKED. These folders first show it at batch "
+                + fork.sequence() + ", for which quorums have decided different contents:");
         for (Branch branch : fork.branches()) {
-            lines.add("  batch " + branch.batch().abbreviated() + " in regency " + branch.regency() + ", "
+            lines.add("  digest " + branch.batch().abbreviated() + " in regency " + branch.regency() + ", "
                     + (branch.folders().isEmpty()
                             ? "known from a leader change only"
                             : "held by " + Joiner.on(", ").join(branch.folders())));
