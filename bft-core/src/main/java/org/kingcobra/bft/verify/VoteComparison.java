@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -44,7 +44,7 @@ final class VoteComparison {
     private record Voter(long membership, int replica) {}
 
     /** One of the batches that were decided at the fork, and the folders that hold it as their replica's decision. */
-    record Side(Certificate decision, SortedSet<Integer> folders) {}
+    record Side(Certificate decision, Set<Integer> folders) {}
 
     /** The first digest that was seen for a sequence, and which folders hold a decision there. */
     private static final class Claim {
