@@ -1,4 +1,4 @@
-# Sourced by the scripts beside it: runs one Java program with pinned libraries in a temporary folder that is removed afterwards.
+# Sourced by the scripts beside it: runs one Java or Node program with pinned libraries in a temporary folder that is removed afterwards.
 set -euo pipefail
 export LC_ALL=C.UTF-8
 
@@ -29,4 +29,10 @@ expect() {
         printf '\nThis has changed. When the finding was written the output was:\n%s\n' "$1" >&2
         exit 1
     fi
+}
+
+# packages NAME@VERSION ...: installs npm packages for a script in $folder
+packages() {
+    npm install --prefix "$folder" --ignore-scripts --omit=optional --no-audit --no-fund "$@" >"$folder/log" 2>&1 ||
+        { cat "$folder/log" >&2; exit 2; }
 }

@@ -97,12 +97,23 @@ class SeveralMachinesIT {
         expect(0, folder, reconfigure + "key next");
         assertTrue(expect(2, folder, reconfigure + "authority 3 alice bob").contains("a threshold from 1 to 2"));
         assertTrue(expect(0, folder, reconfigure + "authority 2 alice bob mint").contains("governed by 2 of the keys"));
+        saveAndVerifyAReceipt(folder);
         assertTrue(expect(1, folder, reconfigure + "--as bob --if-configuration 0 replace 3 next")
                 .contains("CONFIGURATION_CHANGED"));
         assertTrue(expect(4, folder, reconfigure + "--as alice replace 3 next").contains("1 of the 2 keys"));
         expect(0, folder, reconfigure + "--as bob --if-configuration 1 replace 3 next");
         assertTrue(expect(3, folder, "replica --config group/group.yaml --id 3").contains("with its new key"));
         assertTrue(expect(2, folder, "status --config group").contains("got a folder"));
+    }
+
+    private static void saveAndVerifyAReceipt(Path folder) {
+        String client = "client --config group/group.yaml --as bob --receipt ";
+        assertTrue(
+                expect(2, folder, client + "group/none/paid.cbor send 2 alice").contains("folder does not exist"));
+        assertTrue(expect(1, folder, client + "group/paid.cbor send 999 alice").contains("no receipt was saved"));
+        assertTrue(expect(0, folder, client + "group/paid.cbor send 2 alice").contains("sent=2 to=alice"));
+        String report = expect(0, folder, "verify group/paid.cbor --config group/group.yaml");
+        assertTrue(report.contains("went to alice") && report.contains("voters of configuration 1"), report);
     }
 
     /** Letter for letter, so it needs the ports 7400 to 7403. */

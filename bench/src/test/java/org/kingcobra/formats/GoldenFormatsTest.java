@@ -31,9 +31,12 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Archive;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.shop.Inventory;
 
 /** No wire or disk format changes by accident. After a deliberate change, renew the hashes as docs/formats.md says. */
 class GoldenFormatsTest {
@@ -64,6 +67,12 @@ class GoldenFormatsTest {
         addEachKind("evidence", Evidence.class, FormatSamples.evidence(), MessageCodec::encode);
         add("envelope", FormatSamples.ENVELOPE);
         add("reply", FormatSamples.reply().toByteString());
+        add(
+                "receipt file",
+                ServiceHarness.with(Services.mount(Inventory::new))
+                        .client("alice")
+                        .receipt(new Inventory.Restock("tea", 5))
+                        .file());
         addState();
         addFiles();
 

@@ -4,10 +4,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Strings;
+import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -26,9 +28,11 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.Verdict;
@@ -62,6 +66,12 @@ final class ClientCommand implements Callable<Integer> {
             description = "a request id: the command takes effect once, however often it is run")
     private @Nullable String id;
 
+    @Option(
+            names = "--receipt",
+            paramLabel = "FILE",
+            description = "also saves a receipt of the answer, which anybody can check with 'kingcobra verify'")
+    private @Nullable Path receipt;
+
     @Option(names = "--count", paramLabel = "N", description = "watch ends after N events; default: never")
     private long count = Long.MAX_VALUE;
 
@@ -70,6 +80,13 @@ final class ClientCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws UsageException, IOException {
+        if (receipt != null
+                && (words.get(0).equals(Verb.DESCRIBE.word())
+                        || Arrays.stream(Verb.values())
+                                .noneMatch(verb -> verb.word().equals(words.get(0))))) {
+            throw new UsageException(
+                    "expected a single command or query with --receipt, got " + SafeText.of(words.get(0)));
+        }
         if (words.get(0).equals("key")) {
             return key();
         }
@@ -87,8 +104,35 @@ final class ClientCommand implements Callable<Integer> {
                 words.get(0).equals(Verb.CALL.word()) && connection.signer == null ? Verb.QUERY.word() : words.get(0);
         String line = Stream.concat(Stream.of(first), words.stream().skip(1)).collect(Collectors.joining(" "));
         Verb verb = checked(line);
+        Path file = receipt;
+        if (file != null) {
+            OutputFile.check(file);
+            return connection.connected(
+                    EnumSet.of(verb),
+                    client -> printAndSave(verb, client.executeWithReceipt(line, Optional.ofNullable(id)), file));
+        }
         return connection.connected(
                 EnumSet.of(verb), client -> print(verb, client.execute(line, Optional.ofNullable(id), 0)));
+    }
+
+    /** The answer comes first, because it stands also if its receipt cannot be saved. */
+    private int printAndSave(Verb verb, TextClient.Recorded recorded, Path file) throws UsageException {
+        int status = print(verb, recorded.reply());
+        Optional<Receipt<ByteString>> gathered = recorded.receipts().last();
+        PrintWriter err = spec.commandLine().getErr();
+        String obstacle = recorded.receipts().obstacle();
+        if (gathered.isPresent()) {
+            try {
+                OutputFile.write(file, gathered.get().file().toByteArray());
+                err.println("kingcobra: wrote the receipt of batch "
+                        + gathered.get().sequence() + " to " + file);
+                return status;
+            } catch (UsageException e) {
+                obstacle = String.valueOf(e.getMessage());
+            }
+        }
+        err.println("kingcobra: no receipt was saved: " + SafeText.line(obstacle));
+        return status == ExitCode.OK ? ExitCode.GROUP_FAILED : status;
     }
 
     private int watchOrPrintSchema(TextClient client) throws UsageException {

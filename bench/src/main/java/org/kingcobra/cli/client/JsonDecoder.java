@@ -23,7 +23,11 @@ import org.kingcobra.bft.state.MalformedStateException;
 
 /** Prints an encoded value of a type of an {@link ApiSchema} as one line of JSON, in ASCII. {@link JsonEncoder} reads it. */
 final class JsonDecoder {
+    /** A type may contain itself, and the bytes of a receipt may be anybody's. */
+    private static final int DEPTH_MAX = 128;
+
     private final ApiSchema schema;
+    private int depth;
 
     JsonDecoder(ApiSchema schema) {
         this.schema = schema;
@@ -46,6 +50,18 @@ final class JsonDecoder {
             case "string", "bytes" -> WireFormat.WIRETYPE_LENGTH_DELIMITED;
             default -> form.isMessage() ? WireFormat.WIRETYPE_LENGTH_DELIMITED : WireFormat.WIRETYPE_VARINT;
         };
+    }
+
+    private String nested(DataType type, ByteString bytes) throws IOException, MalformedStateException {
+        if (depth == DEPTH_MAX) {
+            throw new IOException("it is nested more than " + DEPTH_MAX + " deep");
+        }
+        depth++;
+        try {
+            return message(type, bytes);
+        } finally {
+            depth--;
+        }
     }
 
     private String message(DataType type, ByteString bytes) throws IOException, MalformedStateException {
@@ -102,7 +118,7 @@ final class JsonDecoder {
 
     private String value(DataType type, CodedInputStream input) throws IOException, MalformedStateException {
         return switch (type.form()) {
-            case RECORD, BOX, UNION, GENERATED, DURATION, INSTANT -> message(type, input.readBytes());
+            case RECORD, BOX, UNION, GENERATED, DURATION, INSTANT -> nested(type, input.readBytes());
             case ENUM -> quoted(member(type, input.readEnum()).name());
             case BOOL -> Boolean.toString(input.readBool());
             case BYTE, SHORT, INT32, INT64 -> Long.toString(input.readInt64());

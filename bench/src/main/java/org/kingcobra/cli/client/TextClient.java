@@ -44,6 +44,9 @@ final class TextClient {
     private static final int PAYMENT_TRIES = 8;
 
     private final Client client;
+    private final Identity identity;
+    private final AddressBook names;
+    private final LongSupplier clockMillis;
     private final Set<Verb> allowed;
     private final Interpreter interpreter;
 
@@ -54,6 +57,9 @@ final class TextClient {
 
     TextClient(Client client, Identity identity, AddressBook names, Set<Verb> allowed, LongSupplier clockMillis) {
         this.client = client;
+        this.identity = identity;
+        this.names = names;
+        this.clockMillis = clockMillis;
         this.allowed = allowed;
         interpreter = new Interpreter(client, identity, names, clockMillis);
     }
@@ -69,6 +75,17 @@ final class TextClient {
 
     CourtVerbs court() {
         return interpreter.court();
+    }
+
+    /** A command's answer, and the receipts that were gathered for it. */
+    record Recorded(TextReply reply, ReceiptRecorder receipts) {}
+
+    /** As {@link #execute}, and gathers the receipt of the call that decides the answer. */
+    Recorded executeWithReceipt(String command, Optional<String> id) {
+        Verb verb = Verb.of(command);
+        ReceiptRecorder recorder = new ReceiptRecorder(client, verb.isQuery() || verb == Verb.CALL);
+        return new Recorded(
+                new TextClient(recorder, identity, names, allowed, clockMillis).execute(command, id, 0), recorder);
     }
 
     TypedVerbs typed() {

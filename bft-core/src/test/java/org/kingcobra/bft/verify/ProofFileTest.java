@@ -208,6 +208,24 @@ class ProofFileTest {
     }
 
     @Test
+    void aChangedByteInAProofNeverMovesTheBlame() {
+        List<ByteString> parts =
+                replies(Replies.signed(3, 9, LIE), Replies.signed(0, 9, TRUTH), Replies.signed(1, 9, TRUTH));
+        ByteString file = ProofFile.of(Kind.FAULTY_REPLY, CHAIN, parts).encode();
+        Proven original = proven(file, CHAIN);
+        for (int at = 0; at < file.size(); at++) {
+            byte[] changed = file.toByteArray();
+            changed[at] ^= (byte) (1 << (at % Byte.SIZE));
+            assertEquals(
+                    original,
+                    ProofFile.verify(ByteString.copyFrom(changed), CHAIN)
+                            .toOptional()
+                            .orElse(original),
+                    "byte " + at);
+        }
+    }
+
+    @Test
     void aMalformedReplyConvictsAlone() {
         SignedReply nonsense = Replies.signed(2, 9, ByteString.copyFromUtf8("no answer"));
         assertEquals(

@@ -1,0 +1,179 @@
+package org.kingcobra.cli.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Wire;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.SignedReading;
+import org.kingcobra.mac.DoubleSpend;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Redeemed;
+import org.kingcobra.mac.Trail;
+import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.wire.Transfer;
+
+/** Shows the request and the answer of a receipt to people. Any client may have written the request, so nothing here trusts it. */
+final class CallText {
+    /** Longer values are shown by their size and digest. */
+    private static final int DECODED_BYTES_MAX = 256 << 10;
+
+    private static final int TRANSFERS_SHOWN = 20;
+
+    private final ApiSchema schema;
+    private final AddressBook names;
+    private final RequestedOperation request;
+    private final Reply reply;
+    private final Optional<NamedRequest> named;
+
+    CallText(ApiSchema schema, AddressBook names, Proven.Answered call) {
+        this.schema = schema;
+        this.names = names;
+        this.request = call.request();
+        this.reply = call.reply();
+        this.named = request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
+    }
+
+    /** The name of a typed request. Pass it through {@link SafeText} before you print it. */
+    Optional<String> name() {
+        return named.map(NamedRequest::name);
+    }
+
+    /** The request as a record, in JSON. Bytes that the service could not read have no such form. */
+    Optional<String> requestRecord() {
+        return reply.is(HostStatus.MALFORMED_COMMAND)
+                ? Optional.empty()
+                : named.flatMap(typed -> decoded(typed.body(), ApiSchema.Entry::type));
+    }
+
+    /** The answer as a record, in JSON. A refusal has none. */
+    Optional<String> answerRecord() {
+        return reply.isDone() ? decoded(reply.result(), entry -> entry.answer().orElseThrow()) : Optional.empty();
+    }
+
+    String requestJson() {
+        return requestRecord()
+                .orElseGet(() -> bytesJson(named.map(NamedRequest::body).orElse(request.payload())));
+    }
+
+    String answerJson() {
+        return answerRecord().orElseGet(() -> bytesJson(reply.result()));
+    }
+
+    private Optional<String> decoded(ByteString bytes, ToIntFunction<ApiSchema.Entry> type) {
+        try {
+            return schema.entries().stream()
+                    .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT && name().equals(Optional.of(entry.name())))
+                    .filter(entry -> bytes.size() <= DECODED_BYTES_MAX)
+                    .findFirst()
+                    .map(entry -> new JsonDecoder(schema).decode(type.applyAsInt(entry), bytes));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // The caller shows the bytes.
+        }
+    }
+
+    private static String bytesJson(ByteString bytes) {
+        if (bytes.size() > DECODED_BYTES_MAX) {
+            return "{\"bytes\":" + bytes.size() + ",\"sha256\":\"" + Digest.of(bytes) + "\"}";
+        }
+        return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8())
+                ? "{\"text\":" + TextReply.quoted(bytes) + "}"
+                : "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}";
+    }
+
+    /** Sentences that explain the answers of standard services whose records hold packed bytes. */
+    List<String> meaning() {
+        List<String> lines = new ArrayList<>();
+        if (reply.isDone()) {
+            typed(TrailOf.class).ifPresent(query -> lines.addAll(trail(query)));
+            typed(Redeem.class).flatMap(redeem -> doubleSpend()).ifPresent(lines::add);
+            typed(ShowReading.class).map(show -> equivocation(show.told())).ifPresent(lines::add);
+            lines.addAll(request.service() == Ledger.TAG ? transfer() : List.of());
+        }
+        return lines;
+    }
+
+    <T> Optional<T> typed(Class<T> type) {
+        return named.flatMap(unused -> NamedRequest.decode(request.payload(), type));
+    }
+
+    private List<String> trail(TrailOf query) {
+        List<String> lines = new ArrayList<>();
+        Trail.decode(reply.result())
+                .toOptional()
+                .filter(trail ->
+                        trail.reasonAgainst(query.coin(), trail.roots()).isEmpty())
+                .ifPresent(trail -> {
+                    for (Trail.Step step : trail.steps()) {
+                        lines.add("Coin " + query.coin().serial() + ", move "
+                                + step.facts().position() + ": "
+                                + step.facts().kind() + " to " + names.name(step.holder()) + " in batch "
+                                + step.facts().sequence() + ".");
+                    }
+                    if (!trail.isComplete()) {
+                        lines.add("The trail goes on at hop " + trail.nextHop() + ", which this file does not hold.");
+                    }
+                });
+        return lines;
+    }
+
+    private Optional<String> doubleSpend() {
+        return RecordCodec.of(Redeemed.class)
+                .tryDecode(reply.result())
+                .flatMap(outcome -> outcome instanceof Redeemed.DoubleSpent spent
+                        ? DoubleSpend.decode(spent.bytes()).toOptional()
+                        : Optional.empty())
+                .map(evidence -> "Double spend: " + names.name(evidence.accused()) + " signed a payment slip for coin "
+                        + evidence.coin().serial() + " to "
+                        + names.name(evidence.slip().receiver())
+                        + ", and gave that coin to somebody else.");
+    }
+
+    private String equivocation(SignedReading told) {
+        return "Equivocation: sensor " + names.name(told.sensor()) + " signed ["
+                + told.reading().lo() + ", "
+                + told.reading().hi() + "] to " + names.name(told.receiver()) + " for round "
+                + told.reading().round()
+                + " of channel " + SafeText.of(told.channel()) + ", and sent the group another interval.";
+    }
+
+    /** The moves of a transfer of all coins or none. The ledger has checked its columns, or it would not be done. */
+    private List<String> transfer() {
+        Transfer columns;
+        try {
+            columns = Wire.parse(LedgerCommand.getDefaultInstance(), request.payload())
+                    .getTransfer();
+        } catch (InvalidProtocolBufferException e) {
+            return List.of(); // The report shows the bytes.
+        }
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < Math.min(columns.getCoinsCount(), TRANSFERS_SHOWN); i++) {
+            int receiver = columns.getReceivers(columns.getReceiversCount() == 1 ? 0 : i);
+            lines.add("Coin " + columns.getCoins(i) + " went to "
+                    + (columns.getReceiverTableCount() == 0
+                            ? "participant " + receiver
+                            : names.name(new ClientId(columns.getReceiverTable(receiver))))
+                    + ".");
+        }
+        if (columns.getCoinsCount() > TRANSFERS_SHOWN) {
+            lines.add((columns.getCoinsCount() - TRANSFERS_SHOWN) + " more coins moved.");
+        }
+        return lines;
+    }
+}

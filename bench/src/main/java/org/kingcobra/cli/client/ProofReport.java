@@ -1,0 +1,240 @@
+package org.kingcobra.cli.client;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.google.common.base.Ascii;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.SafeText;
+
+/** Says in plain words, and as JSON, what a verified file proves and what it does not. */
+final class ProofReport {
+    private static final JsonFactory JSON =
+            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final int VALUE_CHARACTERS_MAX = 2_000;
+
+    private interface Fields {
+        void write(JsonGenerator json) throws IOException;
+    }
+
+    private final Digest group;
+    private final List<Mount> mounts;
+    private final AddressBook names;
+    private final String kind;
+    private final List<String> proves = new ArrayList<>();
+    private final List<String> limits = new ArrayList<>();
+    private final Fields details;
+
+    ProofReport(Proven proven, Digest group, List<Mount> mounts, AddressBook names) {
+        this.mounts = mounts;
+        this.group = group;
+        this.names = names;
+        if (proven instanceof Proven.Answered call) {
+            CallText text = new CallText(Services.schema(mounts, RecordCodec.NEWEST), names, call);
+            kind = "receipt";
+            explain(call, text);
+            details = json -> write(call, text, json);
+        } else {
+            List<Proven.Culprit> culprits = ((Proven.Faults) proven).culprits();
+            kind = "proof";
+            explain(culprits);
+            details = json -> write(culprits, json);
+        }
+    }
+
+    private void explain(Proven.Answered call, CallText text) {
+        List<String> meaning = text.meaning();
+        String what = call.isQuery() ? "query" : "command";
+        proves.add("The key " + names.name(call.operation().client()) + " sent "
+                + text.name()
+                        .map(name ->
+                                "the " + what + " " + (text.requestRecord().isPresent() ? name : SafeText.of(name)))
+                        .orElse("a " + what + " to the service "
+                                + serviceName(call.request().service()))
+                + (meaning.isEmpty() || call.isQuery() ? ": " + shortened(text.requestJson()) : "."));
+        if (call.reply().isDone()) {
+            proves.add("The group answered it in batch " + call.sequence()
+                    + (meaning.isEmpty() ? ": " + shortened(text.answerJson()) : "."));
+        } else {
+            proves.add("The group " + (call.reply().effective() ? "executed it with an error" : "refused it")
+                    + " in batch " + call.sequence() + ": " + SafeText.line(Interpreter.reason(call.reply())));
+        }
+        proves.addAll(meaning);
+        int f = call.signers().configuration().size().f();
+        proves.add(signed(call.signers()) + " this. That is a quorum.");
+        limits.add("It says nothing about later batches, and nothing about the time of day.");
+        limits.add("It shows what the group answered, not that the service's rules or the client's words are right.");
+        limits.add("If more than f = " + f + " replicas were faulty, the group may have given a contrary answer too.");
+        if (text.typed(ExecuteOnce.class).isPresent()) {
+            limits.add("Under a request id the outcome may be that of an earlier attempt, with another payload.");
+        }
+        if (text.name().isPresent()) {
+            limits.add(
+                    text.requestRecord().isPresent()
+                            ? "The names of fields come from this program's classes. The replicas signed only the values."
+                            : "This program cannot read the request's fields. If you have the service, name it with --service.");
+        }
+        explainKeys(call.signers());
+    }
+
+    private String serviceName(int tag) {
+        return mounts.stream()
+                .filter(mount -> mount.tag() == tag)
+                .map(mount -> SafeText.of(mount.name()))
+                .findFirst()
+                .orElse("with the tag " + tag);
+    }
+
+    private void explain(List<Proven.Culprit> culprits) {
+        for (Proven.Culprit culprit : culprits) {
+            proves.add("Replica " + culprit.seat() + " (key " + AddressBook.hex(culprit.key()) + ") is faulty: it "
+                    + offence(culprit) + ".");
+            culprit.witnesses().ifPresent(witnesses -> {
+                proves.add(signed(witnesses) + " the other results.");
+                limits.add("It rests on the word of these " + witnesses.keys().size()
+                        + " replicas. If all of them are faulty, the accused may be correct.");
+                limits.add("A service that is not deterministic makes a correct replica sign other results too.");
+                explainKeys(witnesses);
+            });
+        }
+        limits.add("It shows no intent. A bug, a restored disk or a stolen key leaves the same evidence.");
+        limits.add("It does not show that the other replicas are correct, or that the group has acted on it.");
+    }
+
+    private static String offence(Proven.Culprit culprit) {
+        String batch = "batch " + culprit.sequence();
+        return switch (culprit.kind()) {
+            case CONTRADICTS_ITS_BATCH -> "signed results for " + batch + " that other replicas contradict";
+            case SIGNED_NONSENSE -> "signed a malformed reply, which no correct replica does";
+            case VOTED_TWICE -> "signed votes for two different values of " + batch + " under one leader";
+            case PROPOSED_A_FORGERY -> "proposed, as the leader of " + batch + ", a command that no client has signed";
+            case HID_A_LOCK -> "accepted a value for " + batch + ", and denied that in a later leader change";
+            case LEFT_OUT_A_BATCH, ANSWERED_SOMETHING_ELSE ->
+                throw new IllegalArgumentException("expected a kind of proof, got " + culprit.kind());
+        };
+    }
+
+    private static String signed(Proven.Signers signers) {
+        return "Of the " + signers.configuration().size().n() + " voters of configuration "
+                + signers.configuration().number() + ", replicas " + seats(signers, signers.keys()) + " signed";
+    }
+
+    private void explainKeys(Proven.Signers signers) {
+        limits.add(
+                signers.retired().isEmpty()
+                        ? "Keys that the group retired after your group.yaml was written still count here."
+                        : "WARNING: the keys of replicas " + seats(signers, signers.retired())
+                                + " have been retired. If they have leaked since, their signatures show nothing.");
+    }
+
+    private static String seats(Proven.Signers signers, List<ClientId> keys) {
+        return keys.stream()
+                .map(signers.configuration()::seatOf)
+                .sorted()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String shortened(String json) {
+        return Ascii.truncate(json, VALUE_CHARACTERS_MAX, "... (--json prints all)");
+    }
+
+    String text() {
+        return "VALID: a " + kind + " of group " + group.abbreviated() + ".\n\nIt proves:\n" + indented(proves)
+                + "\nIts limits:\n" + indented(limits);
+    }
+
+    private static String indented(List<String> lines) {
+        return lines.stream().map(line -> "  " + line + "\n").collect(Collectors.joining());
+    }
+
+    String json() {
+        return object(
+                /* isValid= */ true, json -> {
+                    json.writeStringField("kind", kind);
+                    json.writeStringField("group", group.toString());
+                    details.write(json);
+                    write("proves", proves, json);
+                    write("limits", limits, json);
+                });
+    }
+
+    static String refusalJson(String reason) {
+        return object(/* isValid= */ false, json -> json.writeStringField("reason", reason));
+    }
+
+    private static String object(boolean isValid, Fields fields) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            json.writeStartObject();
+            json.writeStringField("schema", "kingcobra.verify");
+            json.writeNumberField("version", 1);
+            json.writeBooleanField("valid", isValid);
+            fields.write(json);
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text + "\n";
+    }
+
+    private static void write(Proven.Answered call, CallText text, JsonGenerator json) throws IOException {
+        json.writeStringField("history", call.history().toString());
+        json.writeNumberField("sequence", call.sequence());
+        json.writeStringField("client", AddressBook.hex(call.operation().client()));
+        json.writeBooleanField("isQuery", call.isQuery());
+        if (text.name().isPresent()) {
+            json.writeStringField("name", text.name().get());
+        } else {
+            json.writeNumberField("service", call.request().service());
+        }
+        json.writeFieldName("request");
+        json.writeRawValue(text.requestJson());
+        json.writeStringField("status", call.reply().statusName());
+        json.writeBooleanField("effective", call.reply().effective());
+        json.writeFieldName("answer");
+        json.writeRawValue(text.answerJson());
+        write("signers", call.signers(), json);
+    }
+
+    private static void write(List<Proven.Culprit> culprits, JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("culprits");
+        for (Proven.Culprit culprit : culprits) {
+            json.writeStartObject();
+            json.writeNumberField("replica", culprit.seat());
+            json.writeStringField("key", AddressBook.hex(culprit.key()));
+            json.writeStringField("offence", culprit.kind().name());
+            json.writeNumberField("sequence", culprit.sequence());
+            if (culprit.witnesses().isPresent()) {
+                write("witnesses", culprit.witnesses().get(), json);
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void write(String field, Proven.Signers signers, JsonGenerator json) throws IOException {
+        json.writeObjectFieldStart(field);
+        json.writeNumberField("configuration", signers.configuration().number());
+        write("keys", signers.keys().stream().map(AddressBook::hex).toList(), json);
+        write("retired", signers.retired().stream().map(AddressBook::hex).toList(), json);
+        json.writeEndObject();
+    }
+
+    private static void write(String field, List<String> texts, JsonGenerator json) throws IOException {
+        json.writeFieldName(field);
+        json.writeArray(texts.toArray(String[]::new), 0, texts.size());
+    }
+}

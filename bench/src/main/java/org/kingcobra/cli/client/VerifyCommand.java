@@ -1,0 +1,116 @@
+package org.kingcobra.cli.client;
+
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "verify",
+        description = "Checks a receipt or a proof against a replica offline, and says what it proves.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class VerifyCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(paramLabel = "FILE", description = "a receipt or a proof")
+    private Path file;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
+            description = "the group.yaml that you trust; default: KINGCOBRA_CONFIG, or group/group.yaml")
+    private Path configFile;
+
+    @Option(names = "--json", description = "one JSON object")
+    private boolean json;
+
+    @Mixin
+    private ServiceOptions services;
+
+    @Override
+    public Integer call() throws UsageException {
+        GroupConfig config = config();
+        List<Mount> mounts = services.isEmpty() && config.services().isEmpty()
+                ? List.of()
+                : services.mounts(config.services(), config.genesis());
+        PrintWriter out = spec.commandLine().getOut();
+        return check(config)
+                .match(
+                        proven -> {
+                            ProofReport report = new ProofReport(
+                                    proven, config.genesis().groupId(), mounts, new AddressBook(config.clients()));
+                            out.print(json ? report.json() : report.text());
+                            return ExitCode.OK;
+                        },
+                        reason -> {
+                            out.print(
+                                    json
+                                            ? ProofReport.refusalJson(reason)
+                                            : "REFUSED: " + SafeText.line(reason) + ".\nThe file proves nothing.\n");
+                            return ExitCode.FOUND_WRONG;
+                        });
+    }
+
+    private GroupConfig config() throws UsageException {
+        try {
+            return GroupConfig.load(configFile);
+        } catch (GroupStartException e) {
+            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private Decoded<Proven> check(GroupConfig config) throws UsageException {
+        Decoded<Proven> checked;
+        try (InputStream in = Files.newInputStream(file)) {
+            if (Files.size(file) > ProofFile.BYTES_MAX) {
+                return Decoded.invalid(
+                        "it has more than " + ProofFile.BYTES_MAX + " bytes, which no receipt or proof has");
+            }
+            // A pipe reports no size.
+            checked = ProofFile.verify(
+                    ByteString.readFrom(ByteStreams.limit(in, ProofFile.BYTES_MAX + 1L)), config.chain());
+        } catch (IOException e) {
+            throw new UsageException("expected a file that can be read, got " + SafeText.of(file.toString()));
+        }
+        if (checked.toOptional().orElse(null) instanceof Proven.Answered call
+                && config.history().filter(only -> !only.equals(call.history())).isPresent()) {
+            return Decoded.invalid("it belongs to the history " + call.history() + ", and group.yaml accepts only "
+                    + config.history().orElseThrow());
+        }
+        return checked;
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new VerifyCommand();
+        }
+    }
+}
