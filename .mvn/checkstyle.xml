@@ -26,6 +26,10 @@
             <property name="option" value="text"/>
         </module>
         <module name="AvoidStarImport"/>
+        <module name="RegexpSinglelineJava">
+            <property name="format" value="kingcobra\.tries\.percent"/>
+            <property name="message" value="Call ShareOfTries.of: otherwise .ci/run runs this test only with a tenth of its tries."/>
+        </module>
         <module name="TodoComment">
             <property name="format" value="TODO(?! #\d)|FIXME|XXX"/>
         </module>

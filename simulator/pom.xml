@@ -14,6 +14,8 @@
 
     <properties>
         <module.name>org.kingcobra.sim</module.name>
+        <!-- the modules that are built beside this one finish long before it -->
+        <forkCount>2</forkCount>
     </properties>
 
     <dependencies>

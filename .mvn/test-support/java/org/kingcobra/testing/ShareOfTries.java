@@ -1,5 +1,6 @@
 package org.kingcobra.testing;
 
+import java.util.concurrent.atomic.AtomicLong;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
 import net.jqwik.api.lifecycle.PropagationMode;
 import net.jqwik.api.lifecycle.PropertyAttributes;
@@ -15,6 +16,25 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 public final class ShareOfTries implements AroundPropertyHook {
     private static final int PERCENT = Integer.getInteger("kingcobra.tries.percent", 100);
     private static final int JQWIK_DEFAULT_TRIES = 1_000;
+    private static final AtomicLong REQUESTS = new AtomicLong();
+
+    /**
+     * This build's share of a number of seeds or tries, and at least one. A test that asks runs in both tiers of
+     * {@code .ci/run}: see {@link PassedTests}. So each test must ask for itself, and no static field may keep the answer.
+     */
+    public static int of(int all) {
+        if (StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")))) {
+            throw new IllegalStateException("expected a test to ask for its share, but a static initializer has asked");
+        }
+        REQUESTS.incrementAndGet();
+        return Math.max(1, all * PERCENT / 100);
+    }
+
+    /** How often {@link #of} was called. */
+    static long requests() {
+        return REQUESTS.get();
+    }
 
     @Override
     public PropagationMode propagateTo() {
@@ -28,7 +48,7 @@ public final class ShareOfTries implements AroundPropertyHook {
         keepsTries |= attributes.maxDiscardRatio().isPresent();
         if (PERCENT != 100 && !keepsTries) {
             int tries = attributes.tries().orElse(JQWIK_DEFAULT_TRIES);
-            attributes.setTries(Math.max(1, tries * PERCENT / 100));
+            attributes.setTries(of(tries));
             attributes.setMaxDiscardRatio(tries); // The second tier judges the ratio, on a sample that is large enough.
         }
         return property.execute();

@@ -2,7 +2,6 @@ package org.kingcobra.formats;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.base.Suppliers;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -18,10 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ProtoFile;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.testing.ShareOfTries;
 
 /**
  * A drawn record type in two releases. One batch of them is compiled for each run of the tests.
@@ -31,13 +32,13 @@ import org.kingcobra.bft.schema.RecordCodec;
 public record DrawnType(String source, Class<?> older, Class<?> newer, Descriptor message) {
     private static final String SEED_PROPERTY = "kingcobra.types.seed";
     private static final long SEED = Long.getLong(SEED_PROPERTY, new Random().nextLong());
-    private static final int COUNT = 15 * Integer.getInteger("kingcobra.tries.percent", 100) / 10;
+    private static final int TYPES = 150;
     private static final String REPLAY = "replay with -D" + SEED_PROPERTY + "=" + SEED;
-    private static final java.util.function.Supplier<List<DrawnType>> BATCH = Suppliers.memoize(DrawnType::draw);
+    private static final Map<Integer, List<DrawnType>> BATCHES = new ConcurrentHashMap<>();
 
     /** The whole batch. */
     public static List<DrawnType> all() {
-        return BATCH.get();
+        return BATCHES.computeIfAbsent(ShareOfTries.of(TYPES), DrawnType::draw);
     }
 
     public RecordCodec<Object> codec() {
@@ -72,11 +73,11 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
     }
 
     @SuppressWarnings("IllegalCatch") // Any failure needs the seed.
-    private static List<DrawnType> draw() {
+    private static List<DrawnType> draw(int count) {
         try {
             Path folder = Files.createTempDirectory("kingcobra-types");
             try {
-                return draw(folder);
+                return draw(folder, count);
             } finally {
                 MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
             }
@@ -85,10 +86,10 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
         }
     }
 
-    private static List<DrawnType> draw(Path folder) throws IOException, ClassNotFoundException {
+    private static List<DrawnType> draw(Path folder, int count) throws IOException, ClassNotFoundException {
         Random random = new Random(SEED);
         Map<String, String> sources = new TreeMap<>();
-        for (int i = 0; i < COUNT; i++) {
+        for (int i = 0; i < count; i++) {
             TypeDrawer drawer = new TypeDrawer(random, i);
             sources.put(family(1, i), drawer.source(1));
             sources.put(family(2, i), drawer.source(2));
@@ -97,13 +98,13 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
         List<Class<?>> newer = new ArrayList<>();
         URL[] urls = {SourceCompiler.compile(folder, sources).toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(urls, DrawnType.class.getClassLoader())) {
-            for (int i = 0; i < COUNT; i++) {
+            for (int i = 0; i < count; i++) {
                 older.add(withNest(loader.loadClass(family(1, i) + "$Root" + i)));
                 newer.add(withNest(loader.loadClass(family(2, i) + "$Root" + i)));
             }
         }
         FileDescriptor file = Protoc.parse(folder, ProtoFile.print(schemaOf(newer, 2), "drawn"));
-        return IntStream.range(0, COUNT)
+        return IntStream.range(0, count)
                 .mapToObj(i -> new DrawnType(
                         requireNonNull(sources.get(family(2, i))),
                         older.get(i),

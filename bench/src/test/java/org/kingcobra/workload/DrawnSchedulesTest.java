@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,13 +64,13 @@ class DrawnSchedulesTest {
         }
     }
 
-    /** Other seeds than those of the second tier. */
+    /** Other seeds than those of the second tier. It uses all cores, because the first tier would wait for it. */
     @Test
     void twoHundredDrawnSchedulesViolateNothing() {
-        for (long seed = 1_000; seed < 1_200; seed++) {
+        LongStream.range(1_000, 1_200).parallel().forEach(seed -> {
             Scenario scenario = Simulation.generate(seed, 4);
             assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
-        }
+        });
     }
 
     // what the default generator promises at n = 4 with 100 operations

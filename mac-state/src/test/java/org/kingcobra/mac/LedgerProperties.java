@@ -16,6 +16,7 @@ import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.lifecycle.AfterContainer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.testing.ShareOfTries;
 
 class LedgerProperties {
     static final int STEPS = 1_000;
@@ -40,7 +41,7 @@ class LedgerProperties {
 
     @AfterContainer
     static void everyAnswerToATransferWasGiven() {
-        if (Integer.getInteger("kingcobra.tries.percent", 100) < 100) {
+        if (ShareOfTries.of(100) < 100) {
             return; // The rare answers need all tries, which the second tier runs.
         }
         Set<LedgerStatus> expected = EnumSet.range(LedgerStatus.DONE, LedgerStatus.COIN_NAMED_TWICE);

@@ -22,6 +22,7 @@ import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 import org.kingcobra.sim.kernel.SimNetwork.Reachability;
+import org.kingcobra.testing.ShareOfTries;
 
 /** A group on which an attack is played, and what must hold after any: the same whatever the attack. */
 public final class Stage {
@@ -410,6 +411,6 @@ public final class Stage {
 
     /** The share of a scenario's seeds that this build runs: a tenth in the first tier, and at least one. */
     public static int seeds(int all) {
-        return Math.max(1, all * Integer.getInteger("kingcobra.tries.percent", 100) / 100);
+        return ShareOfTries.of(all);
     }
 }
