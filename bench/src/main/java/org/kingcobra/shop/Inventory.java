@@ -6,6 +6,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
 
 /** Goods in stock. A hold reserves some of them until its owner confirms it, or until it expires. */
 public final class Inventory {
@@ -14,8 +15,9 @@ public final class Inventory {
     public record Confirm(long hold) implements Command<Stock> {}
     public record StockOf(String sku) implements Query<Stock> {}
     public record Stock(long free, long held) {}
-    public record Hold(long id, ClientId owner, String sku, int amount) {}
+    public record Hold(long id, ClientId owner, String sku, int amount, TimerId timer) {}
     public record Expired(Hold hold) {}
+    private record Deadline(long hold) {}
     public enum Refusal { NOT_POSITIVE, OUT_OF_STOCK, NO_SUCH_HOLD, NOT_YOURS }
 
     private final ServiceMap<String, Stock> stock;
@@ -31,25 +33,25 @@ public final class Inventory {
         service.command(Reserve.class, (reserve, call) -> {
             call.require(reserve.amount() > 0, Refusal.NOT_POSITIVE);
             call.require(stockOf(reserve.sku()).free() >= reserve.amount(), Refusal.OUT_OF_STOCK);
-            Hold hold = new Hold(call.nextId(), call.client(), reserve.sku(), reserve.amount());
-            holds.put(hold.id(), hold);
+            long id = call.nextId();
+            TimerId timer = call.after(reserve.time(), new Deadline(id)); // in the group's agreed time
+            Hold hold = new Hold(id, call.client(), reserve.sku(), reserve.amount(), timer);
+            holds.put(id, hold);
             change(hold.sku(), -hold.amount(), hold.amount());
-            call.after(reserve.time(), new Expired(hold)); // a timer in the group's agreed time
             return hold;
         });
         service.command(Confirm.class, (confirm, call) -> {
             Hold hold = holds.require(confirm.hold(), Refusal.NO_SUCH_HOLD);
             call.require(hold.owner().equals(call.client()), Refusal.NOT_YOURS);
             holds.remove(hold.id());
+            call.cancel(hold.timer());
             return change(hold.sku(), 0, -hold.amount());
         });
         service.event(Expired.class);
-        service.timer(Expired.class, (expired, call) -> {
-            Hold hold = expired.hold();
-            if (holds.remove(hold.id()).isPresent()) {
-                change(hold.sku(), hold.amount(), -hold.amount());
-                call.publish(expired);
-            }
+        service.timer(Deadline.class, (deadline, call) -> {
+            Hold hold = holds.remove(deadline.hold()).orElseThrow();
+            change(hold.sku(), hold.amount(), -hold.amount());
+            call.publish(new Expired(hold));
         });
     }
 

@@ -94,6 +94,7 @@ class InventoryUpgradeIT {
                     service.since(2).command(Cancel.class, (cancel, call) -> {
                         Hold hold = holds.require(cancel.hold(), Refusal.NO_SUCH_HOLD);
                         holds.remove(hold.id());
+                        call.cancel(hold.timer());
                         change(hold.sku(), hold.amount(), -hold.amount());
                         return cancellations.update(call.client(), 0L, count -> count + 1);
                     });
@@ -260,7 +261,7 @@ class InventoryUpgradeIT {
                 });
         assertLinesMatch(
                 List.of(
-                        "\\{\"hold\":\\{\"id\":\\d+,\"owner\":\"\\p{XDigit}{64}\",\"sku\":\"tea\",\"amount\":7}}",
+                        "\\{\"hold\":\\{\"id\":\\d+,\"owner\":\"\\p{XDigit}{64}\",\"sku\":\"tea\",\"amount\":7,\"timer\":\\{.*}}}",
                         "kingcobra: watching Expired"),
                 watched.join().lines().toList());
     }

@@ -29,7 +29,7 @@ class PlantedInventoryBugsIT {
     private static final Path SOURCES = Path.of("src", "main", "java", "org", "kingcobra", "shop");
     private static final Path TESTS = Path.of("src", "test", "java", "org", "kingcobra", "shop");
     private static final String FIELD = "private final ServiceMap<String, Stock> stock;";
-    private static final String DEADLINE = "call.after(reserve.time(), new Expired(hold));";
+    private static final String DEADLINE = "call.after(reserve.time(), new Deadline(id));";
 
     @TempDir
     private Path folder;
@@ -51,30 +51,31 @@ class PlantedInventoryBugsIT {
         assertReport("I6 at .*: Reserve\\[sku=.* is answered with Hold\\[id=\\d+, .* alone with Hold\\[id=\\d+, ");
     }
 
+    /** The timer of a confirmed hold is not cancelled, and then finds no hold. */
     @Test
     void aThrowingTimer() throws Exception {
-        plant("if (holds.remove(hold.id()).isPresent())", "if (holds.remove(hold.id()).orElseThrow().amount() > 0)");
+        plant("call.cancel(hold.timer());", "");
 
         assertReport(
-                "I17 at .* threw java.util.NoSuchElementException: No value present in the timer Expired\\[hold=Hold\\[",
+                "I17 at .* threw java.util.NoSuchElementException: No value present in the timer Deadline\\[hold=\\d+]",
                 "at planted.Inventory.lambda.*\\(Inventory.java:\\d+\\)");
     }
 
     /** Only the first of several holds on the same goods gets a timer. */
     @Test
     void aLostDeadline() throws Exception {
-        plant(DEADLINE, "if (stockOf(hold.sku()).held() == hold.amount()) " + DEADLINE);
+        plant(DEADLINE, "stockOf(reserve.sku()).held() > 0 ? new TimerId(0, 0) : " + DEADLINE);
 
         assertReport("I21 at .*when all timers were due: expected: <0>", "inventory holds\\[\\d+] = Hold\\[id=");
     }
 
     @Test
     void aClock() throws Exception {
-        plant(DEADLINE, "call.at(java.time.Instant.now().plus(reserve.time()), new Expired(hold));");
+        plant(DEADLINE, "call.at(java.time.Instant.now().plus(reserve.time()), new Deadline(id));");
 
         assertReport(
-                "I1 at .*: its state of inventory differs",
-                "only replica \\d has:\\s+inventory timer at .*: Expired\\[");
+                "I6 at .*: Reserve\\[sku=.* is answered with Hold\\[",
+                "only replica \\d has:\\s+inventory holds.*\\s+inventory timer at .*: Deadline\\[");
     }
 
     /** The hash codes of enum constants are equal within one class loader, so this needs a loader for each replica. */

@@ -22,6 +22,7 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
     private final Codec<K> keys;
     private final Codec<V> values;
     private final TreeMap<K, V> entries = new TreeMap<>();
+    private final NavigableMap<K, V> view = Collections.unmodifiableNavigableMap(entries);
     private final EntryPages<K, V> pages;
 
     ReplicatedMap(Journal journal, Codec<K> keys, Codec<V> values) {
@@ -73,7 +74,7 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
 
     /** The entries in order of key, as a view that cannot be changed; do not change the map while iterating. */
     public NavigableMap<K, V> view() {
-        return Collections.unmodifiableNavigableMap(entries);
+        return view;
     }
 
     @Override
