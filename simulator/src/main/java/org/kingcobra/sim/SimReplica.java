@@ -168,7 +168,9 @@ final class SimReplica {
 
     /** The incarnation that has a seat and is certain to find that on its disk: a seat that a crash takes back is none yet. */
     Optional<Digest> seatedForGood() {
-        return node.filter(ReplicaNode::isSeatedForGood).map(running -> latestIncarnation);
+        return node.filter(ReplicaNode::isSeatedForGood)
+                .filter(ReplicaNode::isAtRest)
+                .map(running -> latestIncarnation);
     }
 
     /** The incarnation that it began last, whether or not it has crashed since. */

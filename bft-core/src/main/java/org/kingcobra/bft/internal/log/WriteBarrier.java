@@ -81,6 +81,16 @@ public final class WriteBarrier {
         return unwritten.isEmpty() && held.isEmpty() && log.synced() >= log.writes();
     }
 
+    /** The position after all records so far, for {@link #isOnDisk}. It is empty while a record waits for room. */
+    public OptionalLong position() {
+        return isStuck() ? OptionalLong.empty() : OptionalLong.of(log.writes());
+    }
+
+    /** Whether all records before a position are on disk. Later ones need not be. */
+    public boolean isOnDisk(long position) {
+        return !isStarting() && log.synced() >= position;
+    }
+
     /** Whether somebody waits for a sync that has not begun. */
     public boolean needsSync() {
         long wanted = isStarting() || log.awaitsSlice() ? log.writes() : needed;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -51,6 +52,9 @@ public final class ReplicaNode {
 
     /** The latest change of each link, while the disk is full. */
     private final TreeMap<Integer, Event> linkChanges = new TreeMap<>();
+
+    /** The log's position when this incarnation got its seat; empty while it has none. */
+    private OptionalLong seatedAt = OptionalLong.empty();
 
     private boolean isSyncing;
     private boolean hasWarnedOfVotes;
@@ -282,7 +286,12 @@ public final class ReplicaNode {
 
     /** Whether it would take part again if it crashed now and started from its disk: until then it counts against f, if it did before. */
     public boolean isSeatedForGood() {
-        return order.takesPart() && barrier.isAtRest() && hasArchive();
+        return order.takesPart() && !barrier.isStuck() && seatedAt.stream().anyMatch(barrier::isOnDisk) && hasArchive();
+    }
+
+    /** Whether a crash now would take nothing back. Under steady load that may never be so. */
+    public boolean isAtRest() {
+        return barrier.isAtRest();
     }
 
     /** Whether it has all archive files that its state names. Until then it executes nothing. */
@@ -333,6 +342,11 @@ public final class ReplicaNode {
         stage.reconfiguring().endorse(host(), nowMicros);
         if (!isReplaying()) {
             stage.announcing().announce(host(), nowMicros);
+        }
+        if (!order.takesPart()) {
+            seatedAt = OptionalLong.empty();
+        } else if (seatedAt.isEmpty()) {
+            seatedAt = barrier.position();
         }
         syncIf(barrier.needsSync());
     }

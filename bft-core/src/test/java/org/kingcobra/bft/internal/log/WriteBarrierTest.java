@@ -77,6 +77,20 @@ class WriteBarrierTest {
         assertFalse(barrier.needsSync());
     }
 
+    /** A replica is ready once its seat is on disk, although under load it is never at rest. */
+    @Test
+    void aPositionIsOnDiskWhileLaterRecordsAreNot() {
+        WriteBarrier barrier = started(Durability.DURABLE);
+        assertEquals(List.of(), barrier.offer(List.of(WROTE, WRITE)));
+        long position = barrier.position().orElseThrow();
+        long sync = barrier.beginSync();
+        assertEquals(List.of(), barrier.offer(List.of(ACCEPTED, ACCEPT)));
+        assertFalse(barrier.isOnDisk(position));
+        assertEquals(List.of(WRITE), barrier.synced(sync));
+        assertTrue(barrier.isOnDisk(position));
+        assertFalse(barrier.isAtRest());
+    }
+
     /** A quorum of CHECKPOINTs proves that nobody needs the decisions: a correct replica that lost power must not need them. */
     @Test
     void aCheckpointLeavesWhenTheDecisionsThatLedToItAreOnDisk() {

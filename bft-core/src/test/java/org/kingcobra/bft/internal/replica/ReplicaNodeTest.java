@@ -50,6 +50,14 @@ class ReplicaNodeTest {
     }
 
     @Test
+    void aReplicaIsSeatedForGoodAlthoughItsNewestRecordsAreNotOnDisk() {
+        startAll();
+        bench.ask(1);
+        assertFalse(fourth.node().isAtRest());
+        assertTrue(fourth.node().isSeatedForGood());
+    }
+
+    @Test
     void whoWasAwayForLongTakesAStateAndNotTheWholeHistory() {
         startAll();
         fourth.isCutOff = true;
