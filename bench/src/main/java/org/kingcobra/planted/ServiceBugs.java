@@ -38,7 +38,12 @@ final class ServiceBugs {
                 bug(
                         "order-of-arrival-in-state",
                         "a state's digest follows the order in which entries came",
-                        new Edit("org.kingcobra.bft.state.EntryPages", "Collections.sort(items);", "")),
+                        new Edit(
+                                "org.kingcobra.bft.state.EntryPages", "items.addAll(old.subList(next, position));", ""),
+                        new Edit(
+                                "org.kingcobra.bft.state.EntryPages",
+                                "items.addAll(old.subList(next, old.size()));",
+                                "items.addAll(0, old.stream().filter(kept -> changes.stream().noneMatch(each -> each.key().equals(kept.key()))).toList());")),
                 bug(
                         "snapshot-forgets-a-count",
                         "a restored replica counts envelopes from zero",
