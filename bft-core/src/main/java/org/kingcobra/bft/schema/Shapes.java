@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Internal;
 import com.google.protobuf.Message;
+import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -248,7 +249,33 @@ final class Shapes {
                     since,
                     value -> notNull(reflectively(() -> accessor.invoke(value)), where)));
         }
+        checkNoDefaults(struct);
         return struct;
+    }
+
+    /**
+     * Finds a default in a new field before the service runs. The constructor gets zeros, and null for other types. If it
+     * refuses those, only decoding finds the default.
+     */
+    @SuppressWarnings("IllegalCatch") // A constructor that others wrote may throw anything.
+    private static void checkNoDefaults(Struct struct) {
+        if (struct.fields().stream().allMatch(field -> field.since() == 1)) {
+            return;
+        }
+        Object[] zeros = struct.fields().stream()
+                .map(field -> Values.zeroOf(field.shape()))
+                .toArray();
+        Object record;
+        try {
+            record = struct.constructor().apply(zeros);
+        } catch (RuntimeException refused) {
+            return;
+        }
+        try {
+            ValueReader.checkStaysEmpty(struct, zeros, record);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     private static Object notNull(@Nullable Object value, String where) {

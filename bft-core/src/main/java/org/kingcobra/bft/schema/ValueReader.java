@@ -82,18 +82,20 @@ final class ValueReader {
             values[i] = value instanceof ImmutableList.Builder<?> list ? list.build() : value;
         }
         Object value = struct.constructor().apply(values);
-        for (int i = values.length - 1; i >= 0 && fields.get(i).since() > 1; i--) {
-            checkStaysEmpty(struct, fields.get(i), values[i], value);
-        }
+        checkStaysEmpty(struct, values, value);
         return value;
     }
 
     /** With a default in a new field, a new release would store other bytes than an old one. */
-    private static void checkStaysEmpty(Struct struct, Field field, Object given, Object record) throws IOException {
-        if (given.equals(Values.zeroOf(field.shape()))
-                && !given.equals(field.accessor().apply(record))) {
-            throw new IOException("expected the constructor of " + struct.name() + " to leave the new field "
-                    + field.name() + " empty: supply a default where the field is used");
+    static void checkStaysEmpty(Struct struct, Object[] given, Object record) throws IOException {
+        List<Field> fields = struct.fields();
+        for (int i = given.length - 1; i >= 0 && fields.get(i).since() > 1; i--) {
+            Field field = fields.get(i);
+            if (given[i].equals(Values.zeroOf(field.shape()))
+                    && !given[i].equals(field.accessor().apply(record))) {
+                throw new IOException("expected the constructor of " + struct.name() + " to leave the new field "
+                        + field.name() + " empty: supply a default where the field is used");
+            }
         }
     }
 

@@ -171,7 +171,16 @@ class TypedUpgradeTest {
 
     record Ranked(long id, @Since(2) int priority) {
         Ranked {
+            if (id == 0) { // So only decoding can find the default.
+                throw new IllegalArgumentException("expected an id");
+            }
             priority = priority == 0 ? 5 : priority;
+        }
+    }
+
+    record Noted(ClientId author, @Since(2) String note) {
+        Noted {
+            note = note.isEmpty() ? "none" : note;
         }
     }
 
@@ -196,6 +205,16 @@ class TypedUpgradeTest {
                     service.since(2).map("rates", String.class, Long.class).put("tea", 3L);
                     return service;
                 }));
+    }
+
+    @Test
+    void aDefaultInANewFieldIsRefusedWhenMounting() {
+        IllegalArgumentException thrown = assertThrows(
+                IllegalArgumentException.class,
+                () -> Services.mount("notes", service -> service.map("notes", Long.class, Noted.class)));
+        assertEquals(
+                "expected the constructor of Noted to leave the new field note empty: supply a default where the field is used",
+                thrown.getMessage());
     }
 
     @Test

@@ -225,7 +225,7 @@ final class MountedServices {
 
     private static String lack(@Nullable Mounted own, ServiceRange wanted) {
         if (own == null || !own.range.name().equals(wanted.name())) {
-            return "this replica does not mount it under tag " + wanted.tag();
+            return "this replica does not mount it under tag " + wanted.tag() + " (is --service missing?)";
         } else if (!own.range.isSameService(wanted)) {
             return "this replica mounts it with another configuration";
         } else if (wanted.newest() < own.range.oldest() || wanted.newest() > own.range.newest()) {
