@@ -23,7 +23,7 @@ import org.kingcobra.sim.workload.Workloads;
 
 /** Replicas that crash in the middle of what they say and start with whatever their disks then hold. */
 class RestartTest {
-    private static final int SEEDS = Stage.seeds(12);
+    private static final int SEEDS = 12;
     private static final int REPLICAS = 4;
     private static final long HEAL_MICROS = 3_000_000;
     private static final LinkPolicy LINKS = new LinkPolicy(100, 1_000, 10_000, 10_000, 0);
@@ -102,7 +102,7 @@ class RestartTest {
     @ParameterizedTest
     @EnumSource
     void noIncarnationVotesTwiceWhateverIsLeftOfItsDisk(DiskOutcome outcome) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Scenario scenario = Trial.of(seed, List.of(outcome, DiskOutcome.SYNCED_PREFIX))
                     .restarts(8)
                     .restartsOfAll(1)
@@ -113,7 +113,7 @@ class RestartTest {
 
     @Test
     void noIncarnationVotesTwiceWhereAByzantineLeaderWantsItTo() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Trial trial = Trial.of(seed, HARMLESS);
             int faulty = (int) (seed % REPLICAS);
             trial.faults().add(new Fault.Byzantine(faulty, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
@@ -137,7 +137,7 @@ class RestartTest {
 
     @Test
     void aGroupThatIsKilledAsAWholeLosesNothingThatAClientWasToldOf() {
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             run(Trial.of(seed, HARMLESS).restartsOfAll(3).scenario(seed), Set.of());
         }
     }

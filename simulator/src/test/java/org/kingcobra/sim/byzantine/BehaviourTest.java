@@ -7,12 +7,12 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Every behaviour of the catalogue, in the first leader's seat and in another, on calm and on rough links. */
 class BehaviourTest {
-    private static final int SEEDS = Stage.seeds(2);
+    private static final int SEEDS = 2;
 
     @ParameterizedTest
     @EnumSource(Behaviour.class)
     void aGroupOfFourSurvivesALeaderThatBehavesLikeThis(Behaviour behaviour) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage.of(seed, 4).behaviours(0, behaviour).survives();
             Stage.of(seed, 4).rough().behaviours(0, behaviour).survives();
         }
@@ -21,7 +21,7 @@ class BehaviourTest {
     @ParameterizedTest
     @EnumSource(Behaviour.class)
     void aGroupOfFourSurvivesAFollowerThatBehavesLikeThis(Behaviour behaviour) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage.of(seed, 4).rough().behaviours(2, behaviour).survives();
         }
     }

@@ -11,13 +11,13 @@ import org.kingcobra.sim.kernel.RandomStream;
 
 /** Several behaviours at once, begun and ended at any time, in as many seats as may be faulty, while links are cut and mended. */
 class ByzantineReplicaTest {
-    private static final int SEEDS = Stage.seeds(30);
+    private static final int SEEDS = 30;
     private static final long SOON_MICROS = 3_000_000;
     private static final int[] SIZES = {4, 4, 5, 6, 7, 10};
 
     @Test
     void anyBehavioursOfAnyFSeatsAreSurvived() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             survives(seed);
         }
     }

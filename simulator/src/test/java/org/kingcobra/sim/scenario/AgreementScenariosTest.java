@@ -25,12 +25,12 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to make correct replicas decide differently, or to rewrite what was decided. */
 class AgreementScenariosTest {
-    private static final int SEEDS = Stage.seeds(5);
+    private static final int SEEDS = 5;
 
     @Test
     @Attack("S9")
     void anEquivocatingLeaderIsConvictedAndDividesNobody() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage.of(seed, 4).behaviours(0, Behaviour.EQUIVOCATOR).survives().convicts(0);
         }
     }
@@ -110,7 +110,7 @@ class AgreementScenariosTest {
     void certificatesOfOtherValuesInAStopDataChooseNothing() {
         long inStopDatas = 0;
         long inSyncs = 0;
-        for (int seed = 0; seed < 2 * SEEDS; seed++) {
+        for (int seed = 0; seed < 2 * Stage.seeds(SEEDS); seed++) {
             Stage few = Stage.of(seed, 4)
                     .behaviours(2, Behaviour.FALSE_STOP_DATA, Behaviour.DOUBLE_VOTER)
                     .cutOff(0, 4_000, 600_000)
@@ -169,7 +169,7 @@ class AgreementScenariosTest {
     @Test
     @Attack("S9")
     void whoVotesForTwoValuesIsConvicted() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage.of(seed, 4).behaviours(2, Behaviour.DOUBLE_VOTER).survives().convicts(2);
         }
     }
@@ -177,7 +177,7 @@ class AgreementScenariosTest {
     @Test
     @Attack("S1")
     void trueVotesUnderFalseNamesConvictNobodyAndCountForNothing() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4)
                     .behaviours(1, Behaviour.IMPERSONATOR)
                     .survives()
@@ -189,7 +189,7 @@ class AgreementScenariosTest {
     @Test
     @Attack("S3")
     void aVoteWhoseSignatureIsInvalidForSomeDividesNobody() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage.of(seed, 4)
                     .behaviours(0, Behaviour.INVALID_SIGNATURES)
                     .survives()
@@ -211,14 +211,16 @@ class AgreementScenariosTest {
     @Attack("S9")
     void thirdsOfSevenAndTenThatConspireDivideNobody() {
         int convicted = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 7)
                     .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC)
                     .behaviours(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_STOP_DATA)
                     .survives();
             convicted += stage.accused().contains(0) ? 1 : 0;
         }
-        assertTrue(convicted > SEEDS / 2, "expected the faulty replica to be reported in most runs, got " + convicted);
+        assertTrue(
+                convicted > Stage.seeds(SEEDS) / 2,
+                "expected the faulty replica to be reported in most runs, got " + convicted);
         Stage.of(1, 10)
                 .rough()
                 .behaviours(0, Behaviour.EQUIVOCATOR)

@@ -21,7 +21,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Operations that nobody asked for, operations that come again, and bytes that are none. */
 class ForgeryScenariosTest {
-    private static final int SEEDS = Stage.seeds(4);
+    private static final int SEEDS = 4;
     private static final int HOST = 0;
     private static final long LATER_MICROS = 5_000_000;
     private static final long NEVER_REACHED = 1_000;
@@ -29,7 +29,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack({"E1", "S1", "L2"})
     void anOperationThatNoClientSignedIsExecutedByNobodyAndConvictsTheLeaderThatProposedIt() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage =
                     Stage.of(seed, 4).behaviours(0, Behaviour.FORGER).survives().convicts(0);
             assertTrue(
@@ -71,7 +71,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack("S4")
     void whatWasOrderedOnceAndIsProposedAgainExecutesNoSecondTime() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage few = Stage.of(seed, 4).behaviours(0, Behaviour.REPLAYER).survives();
             assertTrue(few.behaviours().count(0, message -> isProposedAgain(few, message)) > 0, "nothing came again");
             Stage many = Stage.of(seed, 7)
@@ -181,7 +181,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack({"E2", "L1", "L4", "S11"})
     void bytesWithoutSenseFromALeaderOrAFollowerHaltNobody() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage leader = Stage.of(seed, 4).behaviours(0, Behaviour.GARBAGE);
             servesAfterwards(leader);
             assertTrue(
@@ -258,7 +258,7 @@ class ForgeryScenariosTest {
     @Attack("S12")
     void contentUnderAnotherDigestIsTakenByNobody() {
         long byFollowers = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage leader =
                     Stage.of(seed, 4).behaviours(0, Behaviour.TWIN_PROPOSALS).survives();
             assertTrue(
@@ -280,7 +280,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack("S10")
     void aClientBelievesNoFaultyReplicaHoweverManyAnswersItSends() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 7)
                     .behaviours(2, Behaviour.FALSE_REPLIES)
                     .behaviours(5, Behaviour.FALSE_REPLIES)

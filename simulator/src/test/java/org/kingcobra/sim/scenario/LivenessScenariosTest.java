@@ -20,7 +20,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to keep clients waiting. */
 class LivenessScenariosTest {
-    private static final int SEEDS = Stage.seeds(4);
+    private static final int SEEDS = 4;
     private static final long SOON_MICROS = 5_000_000;
 
     @ParameterizedTest
@@ -28,7 +28,7 @@ class LivenessScenariosTest {
     @Attack("L2")
     void aLeaderThatIsOfNoUseIsReplacedSoon(Behaviour behaviour) {
         int replaced = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4).behaviours(0, behaviour).run();
             assertTrue(stage.nowMicros() < SOON_MICROS, "it took " + stage.nowMicros() + " us: " + stage);
             stage.settle().holds().misbehaved(behaviour);
@@ -40,7 +40,7 @@ class LivenessScenariosTest {
     @Test
     @Attack("L2")
     void aRowOfUselessLeadersIsReplaced() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 7)
                     .behaviours(0, Behaviour.SILENT_LEADER)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.CENSOR)
@@ -86,7 +86,7 @@ class LivenessScenariosTest {
     @Test
     @Attack("L9")
     void aCopyOfAnOperationThatComesAfterItsExecutionMovesNoLeader() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4);
             for (int number = 1; number <= 10; number++) {
                 long operation = number;
@@ -121,7 +121,7 @@ class LivenessScenariosTest {
     @Test
     @Attack("L9")
     void whoCameBackByAStateDoesNotWaitForWhatThatHoldsAlready() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = new Stage(seed, new Stage.Size(4, 4, 24));
             stage.reach(20_000, 2_000_000, (from, to) -> from >= 4 || to >= 4 || (from != 3 && to != 3));
             stage.run().settleAt(2_000_000).holds();
@@ -133,7 +133,7 @@ class LivenessScenariosTest {
     @Test
     @Attack("L18")
     void aLeaderThatIsAsSlowAsItMayBeStillServes() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage idle = new Stage(seed, new Stage.Size(4, 1, 5)).behaviours(0, Behaviour.SLOW_LEADER);
             assertEquals(
                     0, idle.survives().misbehaved(Behaviour.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
@@ -148,7 +148,7 @@ class LivenessScenariosTest {
         String replay = "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.3.20000:2000000:within.clock20000:"
                 + "byz,1,0-ever,FALSE_TIME+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
                 + "+pause,3,500000-1200000+links,0-ever,100,1000,10000,0,0";
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             SimReport report = Simulation.run(Scenario.parse(replay).withSeed(seed));
             assertEquals(List.of(), report.violations(), "seed " + seed);
             assertTrue(report.marks().has(Mark.TIME_AGREED));
@@ -159,7 +159,7 @@ class LivenessScenariosTest {
     @Test
     @Attack("L5")
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4)
                     .behaviours(2, Behaviour.FALSE_TIME)
                     .survives()

@@ -21,13 +21,13 @@ class ReadScenariosTest {
             "v2:4:1:register:4.8.16.1048576.1024.200000.50000.500000:4.25.3.10000:2000000:within:byz,1,0-ever,"
                     + "STALE+oneway,100000-1500000,0.1.2,3+links,0-ever,100,1000,0,0,0";
 
-    private static final int SEEDS = Stage.seeds(10);
+    private static final int SEEDS = 10;
 
     @ParameterizedTest
     @ValueSource(strings = {"STALE", "FALSE_REPLIES"})
     @Attack("L18")
     void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behaviour) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             SimReport report = run(FAULTY_AND_LAGGING.replace("STALE", behaviour), seed);
             assertTrue(report.marks().count(Mark.READ_FAST) >= 10, "fast reads of seed " + seed);
             assertTrue(
@@ -41,7 +41,7 @@ class ReadScenariosTest {
     void whoReadsIsAnsweredInOrderWhereNoQuorumAnswersOutsideIt() {
         String oneDeadOneCutOff = FAULTY_AND_LAGGING.replace("STALE", "SILENT").replace("oneway,", "part,");
         String parted = oneDeadOneCutOff.replace("0.1.2,3+", "0.1.2.4.5.6.7/3+");
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             assertTrue(run(parted, seed).marks().count(Mark.READ_IN_ORDER) > 0, "ordered reads of seed " + seed);
         }
     }

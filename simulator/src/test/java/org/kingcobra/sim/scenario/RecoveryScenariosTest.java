@@ -19,7 +19,7 @@ import org.kingcobra.sim.fault.Behaviour;
 
 /** Replicas that come late, fall behind or come back, and donors that deceive them. */
 class RecoveryScenariosTest {
-    private static final int SEEDS = Stage.seeds(4);
+    private static final int SEEDS = 4;
     private static final long MINUTES_MICROS = 300_000_000L;
     /** Two states of this group and the records behind the older one are less. */
     private static final long DISK_BYTES_MAX = 300_000;
@@ -73,7 +73,7 @@ class RecoveryScenariosTest {
     @Attack({"S6", "L15"})
     void aFalseStatusMisleadsNoNewcomer() {
         long behaviours = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4)
                     .behaviours(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
@@ -105,7 +105,7 @@ class RecoveryScenariosTest {
     @Test
     @Attack("E8")
     void aReplicaCatchesUpWhileTheOthersGoOn() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = new Stage(seed, new Stage.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
             stage.runUntil(1_000_000);
             assertTrue(stage.restored(3) > 0, () -> "it was not behind: " + stage);
@@ -155,7 +155,7 @@ class RecoveryScenariosTest {
     @Test
     @Attack("L8")
     void aReplicaThatHearsTheVotesBeforeTheProposalFetchesTheBatch() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = new Stage(seed, new Stage.Size(4, 1, 5)) // no checkpoint is reached
                     .keepsBack(0, 3, Message.Propose.class::isInstance)
                     .survives();
@@ -166,7 +166,7 @@ class RecoveryScenariosTest {
     @Test
     @Attack("L18")
     void aLeaderThatWithholdsFromALaggardBlocksNobody() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage.of(seed, 4).behaviours(0, Behaviour.WITHHOLDING).survives().misbehaved(Behaviour.WITHHOLDING);
             Stage.of(seed, 4)
                     .rough()

@@ -20,7 +20,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 
 /** Replicas, and whole groups, that start with what is on their disks. */
 class RestartScenariosTest {
-    private static final int SEEDS = Stage.seeds(4);
+    private static final int SEEDS = 4;
     private static final long LATER_MICROS = 2_000_000;
 
     @ParameterizedTest
@@ -72,7 +72,7 @@ class RestartScenariosTest {
     @Attack({"E8", "E9"})
     void whoLostItsDiskTakesNoFaultyReplicasStateAndHoldsNothingAgainstHonestDonors() {
         long behaviours = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             // of seven: one that misbehaves, and one that has forgotten
             Stage stage = Stage.of(seed, 7).behaviours(seed, Behaviour.FALSE_STATE);
             stage.crash(6, 30_000)
@@ -87,7 +87,7 @@ class RestartScenariosTest {
     @Test
     @Attack("L14")
     void theMembershipChangesAgainAndAgainUnderLoad() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = new Stage(seed, new Stage.Size(4, 4, 500)).runUntil(10_000);
             for (int seat = 0; seat < 4; seat++) {
                 long at = stage.nowMicros();
@@ -128,7 +128,7 @@ class RestartScenariosTest {
 
     @Test
     void aWholeGroupThatIsKilledAgainAndAgainLosesNothingThatAClientWasTold() {
-        for (int seed = 0; seed < 2 * SEEDS; seed++) {
+        for (int seed = 0; seed < 2 * Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4).rough();
             for (int kill = 0; kill < 5; kill++) {
                 for (int seat = 0; seat < 4; seat++) {
@@ -181,7 +181,7 @@ class RestartScenariosTest {
     @Test
     @Attack("L5")
     void localClocksThatRunWrongByHalfMoveNoLeaderThatIsOfUse() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4);
             for (int seat = 0; seat < 4; seat++) {
                 stage.skew(seat, 0, seat % 2 == 0 ? 500_000 : -500_000, 3_600_000_000L * seat);
@@ -208,7 +208,7 @@ class RestartScenariosTest {
     @Test
     @Attack("L5")
     void aLeaderThatCrashesIsReplacedWhateverLocalClocksShow() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
             Stage stage = Stage.of(seed, 4).crash(0, 10_000);
             stage.skew(1, 0, 900_000, 0).skew(2, 5_000, -900_000, 7_000_000).skew(3, 15_000, 0, 86_400_000_000L);
             stage.survives();
