@@ -98,6 +98,7 @@ class ForkAuditTest {
                 audit.faulty().stream().anyMatch(named -> named.fault().kind() == ReplicaFault.Kind.HID_A_LOCK),
                 "forks with a proof of a hidden lock");
         countIf(audit.faulty().size() == run.faulty.size(), "forks with all faulty replicas named");
+        run.stops.forEach(reason -> countIf(true, "forks after which an honest replica stopped: " + reason));
         countIf(run.hasDiverged, "forks after which an honest replica diverged");
         countIf(run.hasChangedMembership, "forks with a second membership");
     }

@@ -59,6 +59,9 @@ final class ForkSchedule {
     final SortedSet<Integer> faulty = new TreeSet<>();
     final List<Integer> honest;
     final List<Violation> violations = new ArrayList<>();
+    /** The reasons for which honest replicas have stopped, without their numbers. */
+    final SortedSet<String> stops = new TreeSet<>();
+
     boolean hasDiverged;
     boolean hasChangedMembership;
 
@@ -162,7 +165,17 @@ final class ForkSchedule {
                             ? decided.decision().sequence()
                             : 0)
                     .reduce(incarnation.stable().map(Certificate::sequence).orElse(0L), Math::max);
-            executed.column(seat).keySet().removeIf(sequence -> sequence > last);
+            List.copyOf(executed.column(seat).keySet()).stream()
+                    .filter(sequence -> sequence > last)
+                    .forEach(sequence -> executed.remove(sequence, seat));
+        }
+
+        /** A fork breaks what a replica relies on, so it may stop. */
+        @Override
+        public void broken(long atMicros, int seat, String what) {
+            if (!faulty.contains(seat)) {
+                stops.add(what.replaceAll("[0-9a-f]{8,}|\\d+", "N"));
+            }
         }
 
         @Override

@@ -275,11 +275,9 @@ public final class Stage {
         return states.stable(seat);
     }
 
-    /** Bytes of all files on its disk. */
+    /** Bytes of the files on its disk, without the ring of votes, whose own bound I13 checks. */
     public long diskBytes(int seat) {
-        return group.disk(seat).files().stream()
-                .mapToLong(file -> group.disk(seat).read(file).size())
-                .sum();
+        return group.disk(seat).use().bytes() - group.disk(seat).ringUse().bytes();
     }
 
     public long executed(int seat) {

@@ -120,7 +120,10 @@ public final class VoteRing {
         unwrittenBytes = 0;
         while (!unwritten.isEmpty()) {
             Storage.Outcome outcome = writeToOneFile();
-            if (outcome == Storage.Outcome.FAILED || (outcome == Storage.Outcome.NO_SPACE && !shrink())) {
+            if (outcome != Storage.Outcome.WRITTEN) {
+                if (outcome == Storage.Outcome.NO_SPACE) {
+                    shrink(); // One file only, because a device frees its room later.
+                }
                 dropBeyondOneFile();
                 break;
             }
