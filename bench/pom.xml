@@ -189,7 +189,7 @@
                 <directory>../arbiter-voting/src/main/java</directory>
                 <targetPath>planted/sources</targetPath>
                 <includes>
-                    <include>org/kingcobra/arbiter/*.java</include>
+                    <include>org/kingcobra/court/*.java</include>
                     <include>org/kingcobra/request/*.java</include>
                 </includes>
             </resource>

@@ -2,8 +2,8 @@ package org.kingcobra.bench;
 
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.kingcobra.bench.cost.ArbiterCosts;
 import org.kingcobra.bench.cost.CostTable;
+import org.kingcobra.bench.cost.CourtCosts;
 import org.kingcobra.bench.cost.EventNetCosts;
 import org.kingcobra.bench.cost.ExchangeCosts;
 import org.kingcobra.bench.cost.FusionCosts;
@@ -53,8 +53,8 @@ final class CostsCommand implements Callable<Integer> {
                         FusionCosts.COMMANDS,
                         MarketCosts.COMMANDS,
                         ExchangeCosts.COMMANDS,
-                        ArbiterCosts.COMMANDS,
-                        ArbiterCosts.OF_ONE_ARBITER),
+                        CourtCosts.COMMANDS,
+                        CourtCosts.OF_ONE_ARBITER),
                 only,
                 progress::at);
         spec.commandLine().getOut().print(CostTable.text(costs));

@@ -18,6 +18,8 @@ public final class PlantedBugs {
             .addAll(ServiceBugs.instancesAndTime())
             .addAll(ServiceBugs.services())
             .addAll(ServiceBugs.deadlines())
+            .addAll(ServiceBugs.cases())
+            .addAll(ServiceBugs.verdicts())
             .build();
 
     private PlantedBugs() {}

@@ -8,6 +8,7 @@ import java.util.List;
 final class ServiceBugs {
     private static final String HOST = "org.kingcobra.bft.internal.execution.";
     private static final String REQUEST = "org.kingcobra.request.";
+    private static final String COURT = "org.kingcobra.court.";
 
     private ServiceBugs() {}
 
@@ -104,13 +105,6 @@ final class ServiceBugs {
                                 "if (state.coins.holder(coin) != signer) {",
                                 "if (signer == 0) {")),
                 bug(
-                        "vote-counted-twice",
-                        "the lot may fall on an arbiter again, whose vote then counts for two seats",
-                        new Edit(
-                                "org.kingcobra.arbiter.Lottery",
-                                "Collections.swap(pool, seat, seat + (int) (number % left));",
-                                "pool.set(seat, pool.get(seat + (int) (number % left)));")),
-                bug(
                         "one-sensor-too-few-agrees",
                         "a point is fused that a lie and no honest reading may cover",
                         new Edit(
@@ -166,13 +160,6 @@ final class ServiceBugs {
                                 "ready.put(end.position(), endLease(end.position(), call))",
                                 "endLease(end.position(), call)")),
                 bug(
-                        "stage-never-ends",
-                        "a panel that keeps silent is waited for again and again",
-                        new Edit(
-                                "org.kingcobra.arbiter.Proceedings",
-                                "case OPENING_VOTES -> judge(open, turn);",
-                                "case OPENING_VOTES -> enter(open, CaseStage.OPENING_VOTES, turn);")),
-                bug(
                         "readings-of-another-epoch",
                         "a reading counts although it was signed under other rules",
                         new Edit(
@@ -182,10 +169,85 @@ final class ServiceBugs {
                 bug(
                         "price-not-kept-until-the-deadline",
                         "the price of a request goes back to its buyer when time next advances",
+                        new Edit(REQUEST + "Payments", "terms.deadlineMicros() + disputeMicros", "call.nowMicros()")));
+    }
+
+    /** In the steps of a case. */
+    static List<PlantedBug> cases() {
+        return List.of(
+                bug(
+                        "vote-counted-twice",
+                        "the lot may fall on an arbiter again, whose vote then counts for two seats",
                         new Edit(
-                                REQUEST + "Payments",
-                                "ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros());",
-                                "ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, call.nowMicros());")));
+                                COURT + "Panel",
+                                ".map(Map.Entry::getValue)",
+                                ".flatMap(entry -> List.of(entry.getValue(), entry.getValue()).stream())"
+                                        + ".limit(Math.min(seats, roll.size()))")),
+                bug(
+                        "party-judges-its-own-case",
+                        "the lot may fall on the seller",
+                        new Edit(COURT + "Members", " && !key.equals(matter.accused())", "")),
+                bug(
+                        "seal-does-not-bind",
+                        "an arbiter may reveal another vote than the one that it has sealed",
+                        new Edit(
+                                COURT + "Procedure",
+                                "orElseThrow().seal().equals(seal), CourtStatus.SEAL_MISMATCH);",
+                                "orElseThrow().seal().isPresent(), CourtStatus.SEAL_MISMATCH);"),
+                        new Edit(
+                                COURT + "Procedure",
+                                "new Ballot(call.client(), seal, ",
+                                "new Ballot(call.client(), open.panel().ballot(call.client()).orElseThrow().seal(), ")),
+                bug(
+                        "half-of-the-seats-decide",
+                        "a claim is upheld by half of the seats",
+                        new Edit(COURT + "Panel", "count(Vote.UPHOLD) > seats()", "count(Vote.UPHOLD) >= seats()")),
+                bug(
+                        "stage-never-ends",
+                        "a silent panel is waited for again and again",
+                        new Edit(
+                                COURT + "Procedure",
+                                "case SEAL -> endSealing(open, call);",
+                                "case SEAL -> cases.begin(open, open.awaited().isEmpty() ? Phase.REVEAL : Phase.SEAL, call);")));
+    }
+
+    /** In the consequences of a verdict. */
+    static List<PlantedBug> verdicts() {
+        return List.of(
+                bug(
+                        "fees-paid-twice",
+                        "the loser's fees pay the arbiters, and also go back to the loser",
+                        new Edit(
+                                COURT + "Fees",
+                                "Deposit deposit = take(open, party);",
+                                "Deposit deposit = deposits.getOrDefault(new Payer(open.number(), party), Deposit.NONE);")),
+                bug(
+                        "seller-paid-after-a-default",
+                        "a seller that does not answer a dispute gets the price",
+                        new Edit(
+                                COURT + "Procedure",
+                                "!outcome.isForClaimant(), observation",
+                                "!outcome.isForClaimant() || outcome == Outcome.DEFAULTED, observation")),
+                bug(
+                        "observations-out-of-order",
+                        "the test takes trades as they are settled, so a buyer can save up defects",
+                        new Edit(
+                                COURT + "DisputeWindows",
+                                "scores.settle(trade.position, observation, call);",
+                                "scores.settle(trade.position, Observation.NONE, call);"
+                                        + " if (observation != Observation.NONE) {"
+                                        + " scores.observe(trade.position.score(), observation == Observation.BAD, call); }")),
+                bug(
+                        "suspended-seller-sells",
+                        "the market gives orders to a suspended seller",
+                        new Edit(
+                                REQUEST + "Requests",
+                                "call.standing(provider) == Standing.GOOD",
+                                "call.standing(provider) != Standing.UNBONDED")),
+                bug(
+                        "victim-convicted",
+                        "the proof of a double spend convicts the receiver of the slip",
+                        new Edit(COURT + "Court", "attempt.spender(),", "attempt.receiver(),")));
     }
 
     private static Edit in(String type, String shipped, String planted) {

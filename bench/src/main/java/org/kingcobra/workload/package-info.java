@@ -1,5 +1,5 @@
 /**
- * The services of the library as workloads: money that must neither double nor vanish, a court that must count every vote once,
+ * The services of the library as workloads: money that must neither double nor vanish, and
  * sensors whose lies must not carry the day. Knows the services, {@code sim.workload} and {@code sim.check}. Pure; open {@link org.kingcobra.workload.MoneyWorkload} first.
  */
 @NullMarked

@@ -16,6 +16,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,6 +41,8 @@ class ArchitectureTest {
             .orShould()
             .callMethod(System.class, "nanoTime")
             .orShould()
+            .callMethod(Instant.class, "now")
+            .orShould()
             .dependOnClassesThat()
             .haveFullyQualifiedName("java.lang.Thread")
             .orShould()
@@ -47,7 +50,7 @@ class ArchitectureTest {
             .haveNameMatching("java\\.util\\.(Random|concurrent\\.(Executor.*|ThreadLocalRandom|locks.*))")
             .orShould()
             .dependOnClassesThat()
-            .haveNameMatching("java\\.time\\.(Clock|Instant|LocalDate.*|ZonedDateTime)")
+            .haveNameMatching("java\\.time\\.(Clock|LocalDate.*|ZonedDateTime)")
             .orShould()
             .dependOnClassesThat()
             .resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net..");

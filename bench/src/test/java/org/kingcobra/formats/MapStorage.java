@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.arbiter.tally.Outcome;
 import org.kingcobra.bft.internal.log.Storage;
 
 /** A replica's files in a map. Archive files are dropped. */

@@ -284,20 +284,20 @@ public final class MarketCosts {
         }
     }
 
-    private static void asked(ServiceHarness replica, Identity who, int times, IntFunction<Request<?>> command) {
+    static void asked(ServiceHarness replica, Identity who, int times, IntFunction<Request<?>> command) {
         if (replica.agreedTimeMicros() == 0) {
             replica.advanceTo(START_MICROS);
         }
         replica.executeTogether(who, NamedRequest.TAG, payloads(times, command));
     }
 
-    private static Asked commands(int count, IntFunction<Request<?>> command) {
+    static Asked commands(int count, IntFunction<Request<?>> command) {
         int bytes = payloads(1, command).get(0).size() + 8; // numbers grow
         return new Asked(
                 EVE, NamedRequest.TAG, payloads(Math.min(count, ServiceCosts.timesInAnEnvelope(bytes)), command));
     }
 
-    private static List<ByteString> payloads(int count, IntFunction<Request<?>> command) {
+    static List<ByteString> payloads(int count, IntFunction<Request<?>> command) {
         return IntStream.range(0, count)
                 .mapToObj(i -> NamedRequest.payloadOf(command.apply(i)))
                 .toList();

@@ -1,6 +1,9 @@
 package org.kingcobra.workload.market;
 
+import com.google.common.collect.EnumMultiset;
+import com.google.common.collect.Multiset;
 import java.util.EnumMap;
+import org.kingcobra.court.Verdict;
 
 /** How much has happened in some runs. */
 final class ActivityCounts {
@@ -14,13 +17,29 @@ final class ActivityCounts {
         /** Cheats that a victim has proven, each time. */
         PROOFS,
         /** Convictions with proof of those who cheat. */
-        CONVICTIONS
+        CONVICTIONS,
+        /** Convictions by the sequential test. */
+        ALARMS,
+        APPEALS
     }
 
     private final EnumMap<Kind, Long> counts = new EnumMap<>(Kind.class);
+    private final Multiset<Verdict.Outcome> outcomes = EnumMultiset.create(Verdict.Outcome.class);
 
     void count(Kind kind) {
         counts.merge(kind, 1L, Long::sum);
+    }
+
+    void decided(Verdict.Decision decision) {
+        outcomes.add(decision.outcome());
+        if (decision.panels().size() > 1) {
+            count(Kind.APPEALS);
+        }
+    }
+
+    /** How the cases have ended. */
+    Multiset<Verdict.Outcome> outcomes() {
+        return outcomes;
     }
 
     long of(Kind kind) {
@@ -29,6 +48,6 @@ final class ActivityCounts {
 
     @Override
     public String toString() {
-        return counts.toString();
+        return counts + " " + outcomes;
     }
 }

@@ -25,7 +25,7 @@ final class CheatBook {
     /**
      * Somebody who must be convicted.
      *
-     * @param about the subject of the charge
+     * @param about for people
      */
     record Proven(ClientId cheat, String about) {}
 

@@ -6,13 +6,21 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCommands.Appeal;
+import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
@@ -25,11 +33,13 @@ import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.TypeTerms;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
@@ -50,11 +60,20 @@ final class MarketBook implements Model {
     private final QueueBook queue = new QueueBook(wrong);
     private final RoundBook rounds = new RoundBook();
     private final CheatBook cheats = new CheatBook();
+    private final CourtBook court;
     private final ActivityCounts tally;
+
+    /** The escrows of replies that the court must settle. */
+    private final Set<EscrowId> withTheCourt = new TreeSet<>();
+
+    /** The court takes a bond or a fee from any free coins, also from those that a client has just received. */
+    private final Set<ClientId> courtPayers = new TreeSet<>();
+
     private long nowMicros;
 
     MarketBook(ActivityCounts tally) {
         this.tally = tally;
+        this.court = new CourtBook(tally);
     }
 
     SortedMap<EscrowId, Deal> open() {
@@ -69,13 +88,20 @@ final class MarketBook implements Model {
         return cheats;
     }
 
+    CourtBook court() {
+        return court;
+    }
+
     long nowMicros() {
         return nowMicros;
     }
 
     /** What has ended since this was asked last. */
     List<Settled> takeSettled() {
-        List<Settled> taken = List.copyOf(settled);
+        List<Settled> taken = settled.stream()
+                .filter(one -> !courtPayers.contains(one.owner()))
+                .toList();
+        courtPayers.clear();
         settled.clear();
         return taken;
     }
@@ -97,7 +123,7 @@ final class MarketBook implements Model {
         nowMicros = agreedTimeMicros;
         List.copyOf(open.entrySet()).stream()
                 .filter(entry -> entry.getValue().deadlineMicros() <= nowMicros)
-                .forEach(entry -> settle(entry.getKey(), entry.getValue().payer(), "at the deadline"));
+                .forEach(entry -> expire(entry.getKey(), entry.getValue()));
         queue.onTime(nowMicros);
     }
 
@@ -193,11 +219,17 @@ final class MarketBook implements Model {
     private void market(ByteString payload, ClientId signer, Reply reply) {
         queue.answered(payload, signer, reply);
         if (reply.isDone()) {
+            court.done(payload, signer, reply, nowMicros);
+            if (Stream.of(Join.class, Dispute.class, Contest.class, Appeal.class)
+                    .anyMatch(type -> NamedRequest.decode(payload, type).isPresent())) {
+                courtPayers.add(signer);
+            }
             NamedRequest.decode(payload, PurchaseOrder.class)
                     .ifPresent(order ->
                             ordered(order, NamedRequest.answer(order, reply).orThrow(), signer));
             NamedRequest.decode(payload, ReplyToRequest.class)
-                    .ifPresent(goods -> ended(goods.request(), Deal::payee, "by a reply"));
+                    .ifPresent(
+                            goods -> replied(NamedRequest.answer(goods, reply).orThrow()));
             NamedRequest.decode(payload, DeclineRequest.class)
                     .ifPresent(no -> ended(no.request(), Deal::payer, "by declining"));
         }
@@ -205,10 +237,39 @@ final class MarketBook implements Model {
 
     private void ordered(PurchaseOrder order, ServiceRequest request, ClientId signer) {
         tally.count(Kind.ORDERS);
+        court.ordered(request, nowMicros);
         if (request.state() == RequestState.OPEN) { // else an old order was sent again
             Deal deal = new Deal(
                     signer, request.provider(), order.coins(), request.terms().deadlineMicros());
             open.putIfAbsent(RequestService.escrow(request.id()), deal);
+        }
+    }
+
+    /** The ledger refunds a price that the court has not settled after the window and the longest case. */
+    private void replied(ServiceRequest request) {
+        TypeTerms terms = request.terms().typeTerms();
+        EscrowId id = RequestService.escrow(request.id());
+        Deal deal = open.get(id);
+        if (deal == null || !terms.isDisputable()) {
+            ended(request.id(), Deal::payee, "by a reply");
+            return;
+        }
+        long deadlineMicros = deal.deadlineMicros() + terms.disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX;
+        open.put(id, new Deal(deal.payer(), deal.payee(), deal.coins(), deadlineMicros));
+        withTheCourt.add(id);
+        court.replied(request, nowMicros);
+    }
+
+    /** Events come after all commands of their batch. So it is unknown whether a deadline in that batch came first. */
+    void heard(TradeSettled event) {
+        boolean isForSeller = court.settle(event.request());
+        EscrowId id = RequestService.escrow(event.request());
+        withTheCourt.remove(id);
+        if (open.containsKey(id)) {
+            ended(event.request(), isForSeller ? Deal::payee : Deal::payer, "by the court");
+            if (event.isPaidToSeller() != isForSeller) {
+                wrong.add("the court reports " + event + " against its verdict");
+            }
         }
     }
 
@@ -218,6 +279,14 @@ final class MarketBook implements Model {
                 .ifPresentOrElse(
                         deal -> settle(id, owner.apply(deal), how),
                         () -> wrong.add("a request that was not open ended " + how + ", at " + nowMicros));
+    }
+
+    private void expire(EscrowId id, Deal deal) {
+        if (withTheCourt.remove(id)) {
+            open.remove(id);
+        } else {
+            settle(id, deal.payer(), "at the deadline");
+        }
     }
 
     private void settle(EscrowId id, ClientId owner, String how) {

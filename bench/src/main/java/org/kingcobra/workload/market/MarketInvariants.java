@@ -1,20 +1,19 @@
 package org.kingcobra.workload.market;
 
-import java.util.HashSet;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.arbiter.ArbiterRules;
-import org.kingcobra.arbiter.ArbiterRules.Windows;
-import org.kingcobra.arbiter.ArbiterService;
-import org.kingcobra.arbiter.CaseId;
-import org.kingcobra.arbiter.CaseStage;
-import org.kingcobra.arbiter.OpenCase;
-import org.kingcobra.arbiter.Verdict;
-import org.kingcobra.arbiter.tally.Outcome;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.court.CourtCommands.TradeSettled;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.sim.check.Check;
@@ -27,8 +26,14 @@ import org.kingcobra.workload.market.MarketBook.Settled;
 import org.kingcobra.workload.market.Participant.Thrown;
 
 /**
- * I20: what has a deadline ends at it, and money goes where it was promised. I10: nobody is convicted who has used the shipped clients
- * alone. I11: who cheats is convicted as soon as a victim has shown what was signed to her. I17: these throw nothing at the honest. After every batch.
+ * The invariants of the workloads {@code market} and {@code court}, checked after every batch.
+ *
+ * <ul>
+ *   <li>I20: every deadline holds, money goes where it was promised, and sentences are honoured.
+ *   <li>I10: no proof convicts a client that has used only the shipped classes. Each vote and observation counts once.
+ *   <li>I11: a cheat is convicted as soon as a victim has shown what the cheat signed.
+ *   <li>I17: the shipped client classes throw nothing at an honest client.
+ * </ul>
  */
 final class MarketInvariants implements Check {
     /**
@@ -36,27 +41,19 @@ final class MarketInvariants implements Check {
      *
      * @param cheats who is dishonest from the start
      */
-    record Known(
-            MarketBook book, ArbiterRules rules, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
-
-    private record Step(CaseStage stage, long deadlineMicros) {}
-
-    /** Cases that the arbiters take up each time that agreed time advances, earliest deadline first; others wait for the next time. */
-    private static final int CASES_PER_ADVANCE = 16;
+    record Known(MarketBook book, List<Thrown> failures, Set<ClientId> cheats, ActivityCounts tally) {}
 
     private final Known known;
     private final Order order;
     private final Violations findings;
     private final TreeSet<ClientId> dishonest = new TreeSet<>();
-    /** Where each open case was seen last. */
-    private final TreeMap<CaseId, Step> steps = new TreeMap<>();
-    /** Everybody who was ever convicted, and of what. */
-    private final Set<Proven> convicted = new HashSet<>(); // never iterated
+    private final Set<ClientId> convicted = new TreeSet<>();
 
+    /** The batches whose events the book has not heard yet. A replica may report one before an earlier one. */
+    private final TreeMap<Long, Execution> unheard = new TreeMap<>();
+
+    private long heard;
     private long checked;
-    private long advancedMicros;
-    /** Cases whose deadline had passed when agreed time advanced last. */
-    private long due;
 
     MarketInvariants(Known known, Order order, Violations findings) {
         this.known = known;
@@ -74,6 +71,13 @@ final class MarketInvariants implements Check {
 
     @Override
     public void executed(Executed event) {
+        if (event.sequence() > heard) {
+            unheard.putIfAbsent(event.sequence(), event.execution());
+        }
+        for (; !unheard.isEmpty() && unheard.firstKey() <= order.lastSequence(); unheard.remove(heard)) {
+            heard = unheard.firstKey();
+            unheard.firstEntry().getValue().leaves().forEach(this::hear);
+        }
         if (event.sequence() <= checked) {
             return; // by another replica, which came to the same
         }
@@ -81,12 +85,14 @@ final class MarketInvariants implements Check {
         if (order.lastSequence() == checked) {
             money(event);
             rounds(event);
-            cases(event, event.host().service(ArbiterService.class));
+            convictions(event);
+            known.book().court().compare(event.host());
         } else {
             known.book().takeSettled(); // long ago: others may have the coins by now
             known.book().cheats().takeProven();
         }
         known.book().takeWrong().forEach(what -> add("I20", event, what));
+        known.book().court().takeWrong().forEach(wrong -> add(wrong.invariant(), event, wrong.what()));
         known.failures().stream()
                 .filter(thrown -> !dishonest.contains(thrown.at()))
                 .forEach(thrown -> add("I17", event, "a client class threw " + thrown.what()));
@@ -97,8 +103,7 @@ final class MarketInvariants implements Check {
         Ledger ledger = event.host().service(Ledger.class);
         for (Settled settled : known.book().takeSettled()) {
             Optional<ClientId> owner = ledger.owner(settled.coin());
-            boolean mayBeFined = dishonest.contains(settled.owner());
-            if (!owner.equals(Optional.of(settled.owner())) && !mayBeFined) {
+            if (!owner.equals(Optional.of(settled.owner())) && !dishonest.contains(settled.owner())) {
                 add(
                         "I20",
                         event,
@@ -124,67 +129,44 @@ final class MarketInvariants implements Check {
         String topic = FusionService.topic(Measuring.CHANNEL);
         event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
-                .flatMap(leaf -> RoundBook.closed(leaf.leaf()).stream())
+                .flatMap(leaf -> event(leaf, ClosedRound.class).stream())
                 .flatMap(round -> known.book().rounds().wrong(round).stream())
                 .forEach(what -> add("I12", event, what));
     }
 
-    private void cases(Executed event, ArbiterService arbiters) {
-        long now = event.host().agreedTimeMicros();
-        if (now > advancedMicros) {
-            advancedMicros = now;
-            due = steps.values().stream()
-                    .filter(step -> step.deadlineMicros() <= now)
-                    .count();
+    private void hear(Execution.Answer leaf) {
+        String topic = leaf.topic().orElse("");
+        if (topic.equals(NamedRequest.topic(Verdict.class, ""))) {
+            event(leaf, Verdict.class).ifPresent(known.book().court()::heard);
+        } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
+            event(leaf, TradeSettled.class).ifPresent(known.book()::heard);
         }
-        List<OpenCase> openCases = arbiters.openCases();
-        steps.keySet().retainAll(openCases.stream().map(OpenCase::id).toList());
-        for (OpenCase open : openCases) {
-            Step step = new Step(open.stage(), open.deadlineMicros());
-            Step before = steps.put(open.id(), step);
-            boolean isKnown = open.deadlineMicros() != OpenCase.CLOCK_UNKNOWN;
-            boolean isLate = isKnown && open.deadlineMicros() <= now && due <= CASES_PER_ADVANCE;
-            boolean isNew = before == null || before.stage() != step.stage();
-            boolean isTooLong = isKnown && isNew && open.deadlineMicros() > now + longest(open.stage());
-            boolean isPutOff = !isNew // evidence may be gathered on
-                    && open.stage() != CaseStage.GATHERING
-                    && !before.equals(step);
-            if (isLate || isTooLong || isPutOff) {
-                add(
-                        "I20",
-                        event,
-                        open.id() + " is at " + open.stage() + " until " + open.deadlineMicros() + " at " + now
-                                + ", and was " + before);
-            }
+    }
+
+    private static <E> Optional<E> event(Execution.Answer leaf, Class<E> type) {
+        try {
+            return RecordCodec.of(type)
+                    .tryDecode(Leaf.parseFrom(leaf.leaf()).getEvent().getPayload());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("expected an event, as the host has written it", e);
         }
-        for (Verdict verdict : arbiters.verdicts()) {
-            ClientId accused = verdict.file().charge().accused();
-            if (verdict.outcome() != Outcome.PROVEN) {
-                continue;
-            }
-            if (!dishonest.contains(accused)) {
-                add("I10", event, accused + " is convicted of " + verdict.file().charge() + ", and is honest");
-            }
-            String about = verdict.file().charge().subject().text();
-            if (convicted.add(new Proven(accused, about)) && known.cheats().contains(accused)) {
+    }
+
+    private void convictions(Executed event) {
+        for (ClientId key : known.book().court().proven()) {
+            boolean isNew = convicted.add(key);
+            if (isNew && !dishonest.contains(key)) {
+                add("I10", event, key + " is convicted by a proof, and is honest");
+            } else if (isNew && known.cheats().contains(key)) {
                 known.tally().count(ActivityCounts.Kind.CONVICTIONS);
             }
         }
         for (Proven proven : known.book().cheats().takeProven()) {
             known.tally().count(ActivityCounts.Kind.PROOFS);
-            if (!convicted.contains(proven)) {
+            if (!convicted.contains(proven.cheat())) {
                 add("I11", event, proven.cheat() + " has cheated about " + proven.about() + ", and is not convicted");
             }
         }
-    }
-
-    private long longest(CaseStage stage) {
-        Windows windows = known.rules().windows();
-        return switch (stage) {
-            case GATHERING -> windows.gatheringMicros();
-            case SEALING_CONTRIBUTIONS, OPENING_CONTRIBUTIONS -> windows.lotteryMicros();
-            case SEALING_VOTES, OPENING_VOTES -> windows.votingMicros();
-        };
     }
 
     private void add(String invariant, Executed event, String what) {

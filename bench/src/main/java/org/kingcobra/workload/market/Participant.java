@@ -26,7 +26,6 @@ import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.ClientProgram;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.workload.market.Telling.Standing;
 
 /**
  * Somebody who pays, trades, measures and judges, on two devices of which one runs at a time. The program crashes now and then, and
@@ -35,6 +34,7 @@ import org.kingcobra.workload.market.Telling.Standing;
 final class Participant extends ClientProgram {
     private static final int ONE_IN_CRASHES = 12;
     private static final int ATTEMPTS_MAX = 64;
+    private static final int ROLES = 4;
     /** The cheat, two victims, and the first client, which all others need. */
     private static final int CLIENTS_WITH_A_CHEAT = 4;
 
@@ -42,6 +42,11 @@ final class Participant extends ClientProgram {
     interface Activity {
         /** Does the next thing, if there is one to do now. */
         void go();
+    }
+
+    /** Makes the activities of a program that starts. Each step draws some of them. */
+    interface Activities {
+        ImmutableList<Activity> start(Place place, Client client, RandomStream random);
     }
 
     /** An exception at somebody who may be dishonest, and then gets answers that make no sense. */
@@ -90,8 +95,26 @@ final class Participant extends ClientProgram {
             return cheats(setting).contains(id());
         }
 
+        boolean isCheatingSeller() {
+            return me % ROLES == 1;
+        }
+
+        /** A rival disputes all goods. */
+        boolean isRival() {
+            return me % ROLES == 2;
+        }
+
+        boolean isCorruptArbiter() {
+            return me % ROLES == 0;
+        }
+
         Mail mail(ClientId receiver) {
             return mail.computeIfAbsent(receiver, any -> new Mail());
+        }
+
+        /** For a program that starts: whether an earlier one has done something. */
+        boolean hasCrashed() {
+            return !chores.isEmpty();
         }
 
         boolean isFounder() {
@@ -131,13 +154,15 @@ final class Participant extends ClientProgram {
 
     private final Place place;
     private final RandomStream random;
+    private final Activities program;
     private final ImmutableList<Device> devices = ImmutableList.of(new Device(), new Device());
     private ImmutableList<Activity> activities = ImmutableList.of();
 
-    Participant(Place place, Size size, RandomStream random) {
+    Participant(Place place, Size size, RandomStream random, Activities program) {
         super(place.group(), place.id(), size);
         this.place = place;
         this.random = random;
+        this.program = program;
     }
 
     @Override
@@ -153,19 +178,7 @@ final class Participant extends ClientProgram {
     @Override
     protected void start(Client client) {
         random.pick(devices).open(client);
-        Paying paying = new Paying(place, client, random);
-        Trading trading = new Trading(place, client, random, paying);
-        ArrayDeque<Standing> standing = new ArrayDeque<>();
-        activities = ImmutableList.of(
-                paying,
-                paying,
-                new Promising(place, client, random, paying),
-                trading,
-                trading,
-                new Sharing(place, client, random),
-                new Measuring(place, client, random, standing),
-                new Telling(place, client, random, standing),
-                new Judging(place, client, random));
+        activities = program.start(place, client, random);
     }
 
     @Override

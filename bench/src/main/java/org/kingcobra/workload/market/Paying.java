@@ -18,7 +18,7 @@ final class Paying implements Activity {
     /** The only denomination, so that any coin pays for anything. */
     static final long VALUE = 1;
 
-    private static final int COINS_EACH = 8;
+    private static final int COINS_EACH = 24;
     private static final int READINGS_MAX = 4;
     private static final int KINDS = 12;
 
@@ -36,13 +36,20 @@ final class Paying implements Activity {
         place.expect(purse.settle());
     }
 
-    @Override
-    public void go() {
+    /** The mint gives every client its first coins. */
+    void mintOnce() {
         if (place.isFounder()) {
             place.all()
                     .forEach(one -> place.once(
                             "coins for " + one,
                             () -> purse.mint(VALUE, COINS_EACH, one).thenApply(answer -> answer.isDone())));
+        }
+    }
+
+    @Override
+    public void go() {
+        mintOnce();
+        if (place.isFounder()) {
             if (random.below(KINDS) < place.all().size()) { // as many as others retire
                 place.expect(purse.mint(VALUE, 1, random.pick(place.all())));
             }

@@ -1,7 +1,6 @@
 package org.kingcobra.workload.market;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,9 +8,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
@@ -53,16 +50,6 @@ final class RoundBook {
                 long epoch = epochs.getOrDefault(submission.rules(), 0L);
                 readings.merge(new Place(epoch, submission.readings().get(i).round()), 1, Integer::sum);
             }
-        }
-    }
-
-    /** The round that an event tells of. */
-    static Optional<ClosedRound> closed(ByteString leaf) {
-        try {
-            return RecordCodec.of(ClosedRound.class)
-                    .tryDecode(Leaf.parseFrom(leaf).getEvent().getPayload());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected an event, as the host has written it", e);
         }
     }
 

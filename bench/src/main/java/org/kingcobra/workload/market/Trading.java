@@ -4,12 +4,13 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.arbiter.Claim;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.mac.MacCoin;
-import org.kingcobra.request.Complaint;
 import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MessageIds;
 import org.kingcobra.request.PurchaseOrder;
@@ -17,24 +18,42 @@ import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestState;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 
-/** Offers and requests: some are answered or declined. Others run out, and their buyers complain. */
+/**
+ * Offers and requests. Most are answered, and the others are declined or expire. If the goods have a dispute window, buyers
+ * dispute poor goods and expiries. They accept good ones, or let the window end.
+ */
 final class Trading implements Activity {
+    static final ByteString GOOD = ByteString.copyFromUtf8("good");
+
+    /** With so few honest defects, three bad trades in a row raise an alarm. A short run then reaches one. */
+    static final int DEFECT_PERMILLE = 1;
+
     private static final TypeId TYPE = new TypeId(1);
-    private static final ByteString GOODS = ByteString.copyFromUtf8("goods");
+    private static final ByteString POOR = ByteString.copyFromUtf8("poor");
+    private static final int READINGS_MAX = 8;
+
+    /** A buyer remembers a purchase until it has looked it up. */
+    private static final int PURCHASES_AT_ONCE = 2;
 
     private final Place place;
     private final RandomStream random;
+    private final Client client;
     private final MarketClient market;
+    private final Optional<Judging> court;
     private final Paying paying;
     private final MessageIds ids;
     private final ArrayDeque<ServiceRequest> orders = new ArrayDeque<>();
     private final ArrayDeque<RequestId> bought = new ArrayDeque<>();
 
-    Trading(Place place, Client client, RandomStream random, Paying paying) {
+    /** @param court present if the goods have a dispute window */
+    Trading(Place place, Client client, RandomStream random, Paying paying, Optional<Judging> court) {
+        this.client = client;
+        this.court = court;
         this.place = place;
         this.random = random;
         this.market = new MarketClient(client);
@@ -45,7 +64,7 @@ final class Trading implements Activity {
                 orders.add(request);
             }
         });
-        market.onReplies(this::complainIfExpired);
+        market.onReplies(this::inspect);
         place.expect(market.settle()
                 .thenAccept(settled ->
                         settled.forEach(one -> one.answer().value().ifPresent(request -> bought.add(request.id())))));
@@ -54,26 +73,38 @@ final class Trading implements Activity {
     @Override
     public void go() {
         if (place.isFounder()) {
-            place.once("type", () -> market.defineType(TYPE, "translation").thenApply(Answer::isDone));
+            TypeTerms terms = TypeTerms.NONE
+                    .withDefectPermille(DEFECT_PERMILLE)
+                    .withDisputeWindowMicros(court.isPresent() ? micros(READINGS_MAX) : 0);
+            place.once(
+                    "type",
+                    () -> client.submit(new DefineType(TYPE, "translation", Optional.empty(), terms))
+                            .thenApply(Answer::isDone));
         }
-        long timeFrame =
-                Math.min(MarketLimits.TIME_FRAME_MICROS_MAX, place.calendar().readingMicros() * (1 + random.below(4)));
+        long timeFrame = micros(1 + random.below(READINGS_MAX));
         place.once(
                 "offer",
                 () -> market.offer(TYPE, "seller-" + place.me(), Paying.VALUE, timeFrame)
                         .thenApply(Answer::isDone));
-        switch (random.below(6)) {
-            case 0, 1 -> paying.take().ifPresent(this::buy);
-            case 2, 3 -> Optional.ofNullable(orders.poll()).ifPresent(this::deliver);
-            default -> Optional.ofNullable(bought.poll()).ifPresent(this::lookUp);
+        if (!orders.isEmpty()) {
+            deliver();
+        } else if (random.below(READINGS_MAX) == 0) {
+            Optional.ofNullable(bought.poll()).ifPresent(this::lookUp);
+        } else if (bought.size() < PURCHASES_AT_ONCE && random.below(2) == 0) {
+            paying.take().ifPresent(this::buy);
         }
+    }
+
+    private long micros(int readings) {
+        return Math.min(
+                MarketLimits.TIME_FRAME_MICROS_MAX, readings * place.calendar().readingMicros());
     }
 
     private void buy(MacCoin coin) {
         PurchaseOrder order = new PurchaseOrder(
                 ids.next(),
                 TYPE,
-                random.below(2) == 0 ? Optional.of(place.other(random)) : Optional.empty(),
+                random.below(4) > 0 ? Optional.of(seller()) : Optional.empty(),
                 Paying.VALUE,
                 List.of(coin.id()),
                 0,
@@ -83,21 +114,36 @@ final class Trading implements Activity {
                 .thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));
     }
 
-    private void deliver(ServiceRequest order) {
+    /** Half of the orders go to one cheating seller, so that its score rises. */
+    private ClientId seller() {
+        return place.me() != 1 && random.below(2) == 0 ? place.all().get(1) : place.other(random);
+    }
+
+    /** Answers the oldest or the newest order, if there is one. */
+    void deliver() {
+        ServiceRequest order = random.below(2) == 0 ? orders.pollFirst() : orders.pollLast();
+        if (order == null) {
+            return;
+        }
+        boolean isPoor = place.isCheatingSeller() && random.below(4) > 0;
         place.expect(
                 random.below(8) == 0
                         ? market.decline(order.id(), "sold out")
-                        : market.reply(order.id(), Paying.VALUE, GOODS));
+                        : market.reply(order.id(), Paying.VALUE, isPoor ? POOR : GOOD));
     }
 
     private void lookUp(RequestId request) {
-        place.expect(market.lookUp(request).thenAccept(answer -> answer.value().ifPresent(this::complainIfExpired)));
+        place.expect(market.lookUp(request).thenAccept(answer -> answer.value().ifPresent(this::inspect)));
     }
 
-    private void complainIfExpired(ServiceRequest request) {
-        if (request.state() == RequestState.EXPIRED) {
-            place.expect(market.report(new Complaint(
-                    request.provider(), Optional.of(request.id()), List.of(Claim.NOT_ANSWERED.attachment()))));
+    private void inspect(ServiceRequest request) {
+        if (court.isEmpty() || request.state() == RequestState.OPEN || request.state() == RequestState.DECLINED) {
+            return;
+        }
+        if (place.isRival() || !request.settlement().reply().equals(GOOD)) {
+            court.get().dispute(request.id());
+        } else if (random.below(2) == 0) {
+            place.expect(client.submit(new AcceptGoods(request.id())));
         }
     }
 }

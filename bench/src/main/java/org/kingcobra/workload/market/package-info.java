@@ -1,5 +1,5 @@
 /**
- * Ledger, fusion, market and arbiters in one group, used through the client classes that are shipped. Knows the services,
+ * Ledger, fusion, market and court in one group, used through the client classes that are shipped. Knows the services,
  * {@code sim.workload} and {@code sim.check}. Pure; open {@link org.kingcobra.workload.market.MarketWorkload} first.
  */
 @NullMarked

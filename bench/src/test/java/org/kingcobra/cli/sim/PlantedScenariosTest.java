@@ -21,6 +21,7 @@ class PlantedScenariosTest {
     private static final int SEEDS = 20;
     private static final String SETTINGS = "4.8.16.1048576.1024.200000.50000.500000:4.25.3.10000:2000000";
     private static final String SMALL_POOL = "4.8.1.1048576.4.200000.50000.500000:4.25.3.10000:2000000";
+    private static final String LONG_ENOUGH_FOR_CASES = "4.128.64.1048576.1024.1000000.250000.1000000:6.70.8.6000:0";
 
     static Stream<Arguments> bugs() {
         return Stream.of(
@@ -34,7 +35,7 @@ class PlantedScenariosTest {
                         "time-of-one-clock",
                         "I16",
                         "counter:" + SETTINGS + ":within.clock20000:byz,1,0-ever,FALSE_TIME"),
-                Arguments.of("vote-counted-twice", "I10", "court:" + SETTINGS + ":within.clock20000:none"),
+                Arguments.of("vote-counted-twice", "I10", "court:" + LONG_ENOUGH_FOR_CASES + ":within.clock20000:none"),
                 // no replica hears another for a while, and all hear the client who floods them
                 Arguments.of(
                         "pool-without-limit",

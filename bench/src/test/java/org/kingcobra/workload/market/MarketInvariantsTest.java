@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.arbiter.ArbiterRules;
-import org.kingcobra.arbiter.ArbiterService;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
@@ -19,10 +18,13 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
@@ -47,7 +49,6 @@ class MarketInvariantsTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity BOB = ServiceHarness.identity("bob");
     private static final Identity CAROL = ServiceHarness.identity("carol");
-    private static final ArbiterRules RULES = ArbiterRules.usual(MINT.id(), 0);
     private static final long NOW = 1_767_225_600_000_000L;
     private static final long DEADLINE = NOW + 60_000_000;
     /** The ledger refuses it, and nothing changes. */
@@ -57,10 +58,11 @@ class MarketInvariantsTest {
             Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)),
             FusionService.MOUNT,
             RequestService.mount(MINT.id()),
-            ArbiterService.mount(RULES, ServiceHarness.genesis()));
+            Court.mount(CourtRules.usual(MINT.id(), List.of())));
     private final MarketBook book = new MarketBook(new ActivityCounts());
     private final Violations findings = new Violations();
     private MarketInvariants invariants = invariants(Set.of());
+    private int eventsSeen;
 
     private MarketInvariants invariants(Set<ClientId> cheats) {
         Order order = new Order() {
@@ -75,9 +77,7 @@ class MarketInvariantsTest {
             }
         };
         return new MarketInvariants(
-                new MarketInvariants.Known(book, RULES, new ArrayList<>(), cheats, new ActivityCounts()),
-                order,
-                findings);
+                new MarketInvariants.Known(book, new ArrayList<>(), cheats, new ActivityCounts()), order, findings);
     }
 
     private static RequestedOperation spend(int serial, int hop, Identity receiver) {
@@ -117,7 +117,19 @@ class MarketInvariantsTest {
 
     private void look() {
         long sequence = harness.sequence();
-        Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
+        List<Execution.Answer> events = harness.events().stream()
+                .skip(eventsSeen)
+                .map(event -> {
+                    Leaf.Builder leaf = Leaf.newBuilder();
+                    leaf.getEventBuilder().setPayload(event.payload());
+                    return new Execution.Answer(
+                            Optional.empty(),
+                            Optional.of(event.topic()),
+                            leaf.build().toByteString());
+                })
+                .toList();
+        eventsSeen += events.size();
+        Execution execution = new Execution(sequence, harness.chainHead(), events, new MerkleTree(List.of()));
         invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
     }
 

@@ -1,0 +1,291 @@
+package org.kingcobra.workload.market;
+
+import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.Cite;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.RevealVote;
+import org.kingcobra.court.CourtCommands.SealVote;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Panel;
+import org.kingcobra.court.Panel.Ballot;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.workload.market.ActivityCounts.Kind;
+
+/**
+ * The court's promises, by the ordered commands, their answers and the court's events. It knows each trade that can be
+ * disputed, each sentence and each open case. {@link #takeWrong} lists the promises that were broken.
+ */
+final class CourtBook {
+    /** A broken promise, with the invariant that it belongs to. */
+    record Wrong(String invariant, String what) {}
+
+    /** A reply of a type with a dispute window. */
+    private static final class Trade {
+        final ClientId seller;
+        final long windowEndMicros;
+        boolean isDisputed;
+        boolean isSettled;
+        Optional<Outcome> outcome = Optional.empty();
+
+        Trade(ClientId seller, long windowEndMicros) {
+            this.seller = seller;
+            this.windowEndMicros = windowEndMicros;
+        }
+    }
+
+    private record CaseStep(long caseNumber, int panels, CourtCase.Phase phase) {}
+
+    private record OpenedSeal(long caseNumber, Vote vote, Digest seal) {}
+
+    private static final Cusum TEST = Cusum.of(Rational.perMille(Trading.DEFECT_PERMILLE), Rational.of(1, 4), 20);
+
+    private static final ImmutableList<Class<?>> FORBIDDEN_TO_THE_SUSPENDED =
+            ImmutableList.of(RegisterOffer.class, ReplyToRequest.class, SealVote.class, RevealVote.class, Cite.class);
+
+    private final ActivityCounts tally;
+    private final List<Wrong> wrong = new ArrayList<>();
+
+    /** In the order of their replies, until the test has taken them. */
+    private final Map<RequestId, Trade> trades = new LinkedHashMap<>();
+
+    /** The scores that each seller may have. There can be several, because a default may or may not be observed. */
+    private final Map<ClientId, Set<Integer>> scores = new TreeMap<>();
+
+    private final Map<ClientId, Long> suspendedUntilMicros = new TreeMap<>();
+    private final Set<ClientId> proven = new TreeSet<>();
+    private final Set<Long> openCases = new TreeSet<>();
+    private final Map<CaseStep, Long> deadlinesMicros = new HashMap<>(); // never iterated
+    private final Set<OpenedSeal> openedSeals = new HashSet<>(); // never iterated
+    private long newestRequest;
+
+    CourtBook(ActivityCounts tally) {
+        this.tally = tally;
+    }
+
+    List<Wrong> takeWrong() {
+        List<Wrong> taken = List.copyOf(wrong);
+        wrong.clear();
+        return taken;
+    }
+
+    /** The keys that a proof has convicted so far. */
+    Set<ClientId> proven() {
+        return proven;
+    }
+
+    /** A command that was done. */
+    void done(ByteString payload, ClientId signer, Reply reply, long nowMicros) {
+        if (isSuspended(signer, nowMicros)) {
+            FORBIDDEN_TO_THE_SUSPENDED.stream()
+                    .filter(type -> NamedRequest.decode(payload, type).isPresent())
+                    .forEach(type -> broken(signer + " is suspended, and its " + type.getSimpleName() + " is done"));
+        }
+        NamedRequest.decode(payload, Dispute.class).ifPresent(dispute -> {
+            openCases.add(NamedRequest.answer(dispute, reply).orThrow());
+            trade(dispute.request()).ifPresent(trade -> trade.isDisputed = true);
+        });
+        NamedRequest.decode(payload, RevealVote.class)
+                .ifPresent(reveal -> openedSeals.add(new OpenedSeal(
+                        reveal.caseNumber(), reveal.vote(), Panel.seal(signer, reveal.vote(), reveal.salt()))));
+    }
+
+    /** An order that is sent again gets its old request. */
+    void ordered(ServiceRequest request, long nowMicros) {
+        if (request.terms().number() > newestRequest && isSuspended(request.provider(), nowMicros)) {
+            broken(request.provider() + " is suspended, and gets an order");
+        }
+        newestRequest = Math.max(newestRequest, request.terms().number());
+    }
+
+    void replied(ServiceRequest request, long nowMicros) {
+        long windowEndMicros = nowMicros + request.terms().typeTerms().disputeWindowMicros();
+        trades.put(request.id(), new Trade(request.provider(), windowEndMicros));
+    }
+
+    private boolean isSuspended(ClientId key, long nowMicros) {
+        return nowMicros < suspendedUntilMicros.getOrDefault(key, 0L);
+    }
+
+    private Optional<Trade> trade(RequestId request) {
+        return Optional.ofNullable(trades.get(request));
+    }
+
+    void heard(Verdict verdict) {
+        if (verdict.ground() instanceof Verdict.Decision decision) {
+            decided(verdict.number(), decision);
+            return;
+        }
+        suspendedUntilMicros.put(verdict.accused(), micros(verdict.at().plus(CourtRules.SUSPENSION)));
+        if (verdict.ground() instanceof Verdict.Proof) {
+            proven.add(verdict.accused());
+        } else {
+            tally.count(Kind.ALARMS);
+        }
+    }
+
+    private void decided(long number, Verdict.Decision decision) {
+        if (!openCases.remove(number)) {
+            broken("case " + number + " has a verdict, and was not open");
+        }
+        decision.request().flatMap(this::trade).ifPresent(trade -> trade.outcome = Optional.of(decision.outcome()));
+        decision.panels().forEach(panel -> checkVotes(number, decision.matter(), panel));
+        tally.decided(decision);
+        if (!decision.panels().isEmpty()) {
+            Panel last = decision.panels().get(decision.panels().size() - 1);
+            Outcome expected = last.count(Vote.UPHOLD) > last.seats() / 2
+                    ? Outcome.UPHELD
+                    : last.count(Vote.REJECT) > last.seats() / 2 ? Outcome.REJECTED : Outcome.UNDECIDED;
+            if (decision.outcome() != expected) {
+                miscounted("case " + number + " is " + decision.outcome() + ", and its votes give " + expected);
+            }
+        }
+    }
+
+    private void checkVotes(long number, Matter matter, Panel panel) {
+        Set<ClientId> excluded = new TreeSet<>(List.of(matter.claimant(), matter.accused()));
+        for (Ballot ballot : panel.ballots()) {
+            if (!excluded.add(ballot.arbiter())) {
+                miscounted(ballot.arbiter() + " is a party to case " + number + ", or has two seats on its panel");
+            }
+            ballot.vote()
+                    .filter(vote -> !openedSeals.contains(
+                            new OpenedSeal(number, vote, ballot.seal().orElse(Digest.ZERO))))
+                    .ifPresent(vote -> miscounted(
+                            ballot.arbiter() + " votes " + vote + " in case " + number + ", and has not sealed that"));
+        }
+    }
+
+    /** Ends a trade, and returns whether its verdict, or the lack of one, gives the price to the seller. */
+    boolean settle(RequestId request) {
+        Optional<Trade> open = trade(request).filter(trade -> !trade.isSettled);
+        if (open.filter(trade -> trade.isDisputed == trade.outcome.isPresent()).isEmpty()) {
+            broken("the price of " + request + " leaves its escrow twice, or before its verdict");
+        }
+        open.ifPresent(trade -> trade.isSettled = true);
+        return open.flatMap(trade -> trade.outcome)
+                .filter(Outcome::isForClaimant)
+                .isEmpty();
+    }
+
+    /** Compares a replica's court with the book. Both have seen the same batches. */
+    void compare(ReplicaHost host) {
+        Court court = host.service(Court.class);
+        long held = host.service(Ledger.class).balance(Money.account(Court.TAG));
+        if (held != court.liabilities()) {
+            broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
+        }
+        openCases.forEach(number -> checkDeadline(number, host));
+        Set<ClientId> waiting = new TreeSet<>();
+        for (Iterator<Trade> oldest = trades.values().iterator(); oldest.hasNext(); ) {
+            Trade trade = oldest.next();
+            if (!trade.isSettled && !trade.isDisputed && trade.windowEndMicros <= host.agreedTimeMicros()) {
+                broken("a dispute window of " + trade.seller + " is open after " + trade.windowEndMicros);
+            }
+            if (trade.isSettled && !waiting.contains(trade.seller)) {
+                observe(trade);
+                oldest.remove();
+            } else {
+                scores.putIfAbsent(trade.seller, Set.of(0));
+                waiting.add(trade.seller);
+            }
+        }
+        scores.replaceAll((seller, possible) -> checkScore(court.record(seller), possible));
+    }
+
+    /** Each phase ends at its deadline, and begins once for each panel. So every case ends. */
+    private void checkDeadline(long number, ReplicaHost host) {
+        LookUpCase query = new LookUpCase(number);
+        Optional<CourtCase> found = NamedRequest.answer(
+                        query, host.read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
+                .value();
+        if (found.isEmpty()) {
+            broken("case " + number + " is gone without a verdict");
+            return;
+        }
+        CourtCase open = found.get();
+        long deadline = micros(open.deadline());
+        long first = deadlinesMicros.computeIfAbsent(
+                new CaseStep(number, open.panels().size(), open.phase()), step -> deadline);
+        long left = deadline - host.agreedTimeMicros();
+        if (deadline != first
+                || left <= 0
+                || left > MarketLimits.DAY_MICROS
+                || open.panels().size() > 2) {
+            broken("case " + number + " is in the phase " + open.phase() + " at " + host.agreedTimeMicros() + ", until "
+                    + deadline + ", and its first deadline was " + first);
+        }
+    }
+
+    private void observe(Trade trade) {
+        Set<Integer> after = new TreeSet<>();
+        Outcome outcome = trade.outcome.orElse(Outcome.REJECTED);
+        for (int score : scores.getOrDefault(trade.seller, Set.of(0))) {
+            if (outcome == Outcome.UNDECIDED || outcome == Outcome.DEFAULTED) {
+                after.add(score);
+            }
+            if (outcome != Outcome.UNDECIDED) {
+                int next = TEST.next(score, outcome.isForClaimant());
+                after.add(TEST.isAlarm(next) ? 0 : next);
+            }
+        }
+        scores.put(trade.seller, after);
+    }
+
+    private Set<Integer> checkScore(MemberRecord seller, Set<Integer> possible) {
+        int points = seller.integrity().scores().stream()
+                .filter(score -> score.offence().equals(Matter.POOR_GOODS))
+                .mapToInt(MemberRecord.Score::points)
+                .sum();
+        if (!possible.contains(points)) {
+            miscounted(seller.key() + " has a score of " + points + ", and its trades in order give " + possible);
+        }
+        return Set.of(points);
+    }
+
+    private static long micros(Instant time) {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+    }
+
+    private void broken(String what) {
+        wrong.add(new Wrong("I20", what));
+    }
+
+    private void miscounted(String what) {
+        wrong.add(new Wrong("I10", what));
+    }
+}

@@ -1,0 +1,93 @@
+package org.kingcobra.workload.market;
+
+import com.google.common.collect.ImmutableList;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+import org.kingcobra.workload.market.Participant.Activity;
+import org.kingcobra.workload.market.Participant.Place;
+
+/**
+ * Members who sell, buy, dispute and judge, with the shipped programs of the court. Among them are a cheating seller, a
+ * rival who disputes everything, a corrupt arbiter and, in half of the groups, a double spender.
+ */
+public final class CourtWorkload implements Workload {
+    /** Two parties and a panel of two. An appeal needs eight clients. */
+    private static final int CLIENTS_MIN = 4;
+
+    private static final int ONE_IN_CHEATS = 3;
+
+    private final Size size;
+    private final ActivityCounts tally;
+
+    public CourtWorkload() {
+        this(Size.USUAL, new ActivityCounts());
+    }
+
+    /** @param tally counts what happens in all runs of this workload, in any size */
+    CourtWorkload(Size size, ActivityCounts tally) {
+        this.size = size;
+        this.tally = tally;
+    }
+
+    @Override
+    public String name() {
+        return "court";
+    }
+
+    @Override
+    public Size size() {
+        return size;
+    }
+
+    @Override
+    public boolean needsTime() {
+        return true;
+    }
+
+    @Override
+    public boolean signsDocuments() {
+        return true;
+    }
+
+    /** A group that is too small gets more clients, which share its operations. */
+    @Override
+    public Workload sized(Size other) {
+        if (other.clients() == 0 || other.clients() >= CLIENTS_MIN) {
+            return new CourtWorkload(other, tally);
+        }
+        int operations = other.operations() * other.clients() / CLIENTS_MIN;
+        return new CourtWorkload(new Size(CLIENTS_MIN, operations, other.together()), tally);
+    }
+
+    @Override
+    public Session begin(Setting setting) {
+        return new MarketSession(setting, size, tally, CourtWorkload::activities);
+    }
+
+    /** A member that has turns to take begins nothing new, so that cases end within a short run. */
+    private static ImmutableList<Activity> activities(Place place, Client client, RandomStream random) {
+        Paying paying = new Paying(place, client, random);
+        Judging judging = new Judging(place, client, random);
+        Trading trading = new Trading(place, client, random, paying, Optional.of(judging));
+        Promising promising = new Promising(place, client, random, paying);
+        return ImmutableList.of(() -> {
+            paying.mintOnce();
+            if (judging.isStepping()) {
+                trading.deliver();
+                return;
+            }
+            judging.go();
+            trading.go();
+            if (place.isCheat()
+                    ? random.below(ONE_IN_CHEATS) == 0
+                    : !place.mail(place.id()).slips().isEmpty()) {
+                promising.go();
+            }
+        });
+    }
+}

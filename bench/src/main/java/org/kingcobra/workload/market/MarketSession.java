@@ -1,0 +1,96 @@
+package org.kingcobra.workload.market;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.primitives.Longs;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.kernel.RandomStream;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.workload.market.Participant.Mail;
+import org.kingcobra.workload.market.Participant.Place;
+import org.kingcobra.workload.market.Participant.Thrown;
+
+/** One run of ledger, fusion, market and court. The first client is mint and authority, and all clients are arbiters. */
+final class MarketSession implements Session {
+    private static final long SUPPLY_CAP = 1_000_000;
+    private static final long BOND = 3;
+
+    /** A party or a panel has this many clock readings for a step. That is enough in most cases, but not in all. */
+    private static final int READINGS_PER_STEP = 6;
+
+    private final Setting setting;
+    private final Size size;
+    private final ActivityCounts tally;
+    private final Participant.Activities activities;
+    private final Calendar calendar;
+    private final MarketBook book;
+    private final Map<ClientId, Mail> mail = new TreeMap<>();
+    private final List<Thrown> failures = new ArrayList<>();
+
+    MarketSession(Setting setting, Size size, ActivityCounts tally, Participant.Activities activities) {
+        this.setting = setting;
+        this.size = size;
+        this.tally = tally;
+        this.activities = activities;
+        this.book = new MarketBook(tally);
+        this.calendar = new Calendar(setting);
+    }
+
+    @Override
+    public List<Mount> mounts() {
+        ClientId authority = setting.clients().isEmpty()
+                ? setting.genesis().replicas().get(0)
+                : setting.clients().get(0);
+        long responseMicros =
+                Longs.constrainToRange(READINGS_PER_STEP * calendar.readingMicros(), 1_000, MarketLimits.DAY_MICROS);
+        return ImmutableList.of(
+                Ledger.mount(LedgerConfiguration.usual(authority, SUPPLY_CAP)),
+                FusionService.MOUNT,
+                RequestService.mount(authority),
+                Court.mount(CourtRules.usual(authority, setting.clients())
+                        .withBond(BOND)
+                        .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))));
+    }
+
+    @Override
+    public long epochMicros(long passedMicros) {
+        return calendar.epochMicros(passedMicros);
+    }
+
+    @Override
+    public Actor actor(int client, RandomStream random) {
+        Place place = new Place(client, setting, calendar, mail, new TreeMap<>(), failures, tally);
+        return new Participant(place, size, random, activities);
+    }
+
+    @Override
+    public Model model() {
+        return book;
+    }
+
+    @Override
+    public List<Check> invariants(Violations findings, Order order) {
+        MarketInvariants.Known known = new MarketInvariants.Known(book, failures, Participant.cheats(setting), tally);
+        return List.of(new MarketInvariants(known, order, findings));
+    }
+}

@@ -1,0 +1,39 @@
+package org.kingcobra.workload.market;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.sim.Scenario;
+import org.kingcobra.sim.SimReport;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.workload.market.ActivityCounts.Kind;
+
+/** The invariants say little unless the workload reaches the ends of the court's procedure. */
+@Tag("full")
+class CourtWorkloadTest {
+    private static final int SEEDS_MAX = 8;
+
+    @Test
+    void eightMembersReachVerdictsForBothSidesAnAppealAnAlarmAndAProof() {
+        ActivityCounts tally = new ActivityCounts();
+        for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
+            String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.150.8.6000"
+                    + ":0:within.clock20000:none";
+            SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(Size.USUAL, tally));
+            assertEquals(List.of(), report.violations(), text);
+        }
+        assertTrue(hasReachedAll(tally), tally::toString);
+    }
+
+    private static boolean hasReachedAll(ActivityCounts tally) {
+        return tally.outcomes().containsAll(EnumSet.of(Outcome.CONCEDED, Outcome.UPHELD, Outcome.REJECTED))
+                && Stream.of(Kind.APPEALS, Kind.ALARMS, Kind.CONVICTIONS).allMatch(kind -> tally.of(kind) > 0);
+    }
+}
