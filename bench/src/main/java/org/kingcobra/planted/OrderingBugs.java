@@ -120,7 +120,7 @@ final class OrderingBugs {
                 bug(
                         "lock-missing-in-stopdata",
                         "a STOPDATA tells of decisions, not of locks",
-                        in("LeaderChange", ".or(instance::lock)", "")),
+                        in("LeaderChange", ".or(() -> instance.lock().filter(this::isOfThisMembership))", "")),
                 bug(
                         "sync-forgets-locks",
                         "the new regency starts from decisions alone",

@@ -180,7 +180,15 @@ final class ForkSchedule {
 
         @Override
         public void diverged(long atMicros, int seat, long sequence) {
-            hasDiverged |= !faulty.contains(seat);
+            if (!faulty.contains(seat)) {
+                hasDiverged = true;
+                group.after(0, () -> {
+                    if (group.disk(seat).files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
+                        violations.add(new Violation(
+                                "I13", atMicros, seat, sequence, "it has diverged, and does not keep its votes"));
+                    }
+                });
+            }
         }
     }
 

@@ -279,7 +279,7 @@ final class VoteComparison {
 
     /** The decisions of the first sequence that has several valid ones; empty if there is no such sequence. */
     List<Side> fork() {
-        return List.copyOf(decisions.getOrDefault(forkSequence, Map.of()).values());
+        return List.copyOf(decisions.getOrDefault(forkSequence, new TreeMap<>()).values());
     }
 
     /** For each folder, the first contested sequence for which its decision lacks Q valid signatures. */
