@@ -11,6 +11,8 @@ public final class ProgressPrinter {
 
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private static final int BAR_COLUMNS = 40;
+
     private final PrintWriter err;
     private final boolean watched;
     private final LongSupplier clockNanos;
@@ -34,6 +36,17 @@ public final class ProgressPrinter {
         if (watched && now - startNanos >= QUIET_NANOS && now - lastNanos >= QUIET_NANOS / 4) {
             lastNanos = now;
             err.println(what);
+        }
+    }
+
+    /** Draws a bar in place of the last one. The last step erases it. */
+    public void bar(String unit, int done, int total) {
+        if (watched && clockNanos.getAsLong() - startNanos >= QUIET_NANOS) {
+            int filled = (int) ((long) BAR_COLUMNS * done / total);
+            String bar = "[" + "#".repeat(filled) + "-".repeat(BAR_COLUMNS - filled) + "] " + unit + " " + done + " of "
+                    + total;
+            err.print((done < total ? bar : " ".repeat(bar.length())) + "\r");
+            err.flush();
         }
     }
 }

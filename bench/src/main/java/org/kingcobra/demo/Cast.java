@@ -1,108 +1,214 @@
 package org.kingcobra.demo;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableSortedMap;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.court.CourtRules;
 import org.kingcobra.sim.kernel.RandomStream;
 
-/**
- * Who plays and who lies, drawn from a seed. Nobody looks at the liars but the actors who play them, and the comparison at the
- * very end.
- *
- * @param field the sensors, and what they measure
- * @param liars by name, with what each does
- */
-public record Cast(long seed, SensorField field, SortedMap<String, Lie> liars) {
-    public static final int REPLICAS = 4;
-    public static final int BUYERS = 3;
-    public static final int SELLERS = 3;
-    public static final int ARBITERS = 7;
-    public static final String MINT = "mint";
-    public static final String AUTHORITY = "authority";
+/** The members of a cloud and their conduct, drawn from a seed. The group never sees it. */
+public final class Cast {
+    public static final int MEMBERS_MIN = 16;
+    public static final int MEMBERS_MAX = 2_048;
 
-    /** What a liar does. */
-    public enum Lie {
-        SENSOR_EQUIVOCATES("signs one reading to a buyer and sends the order another"),
-        SENSOR_BREAKS_THE_RULES("signs readings outside the range of its channel, round after round"),
-        SENSOR_IS_BIASED("reads too high, round after round"),
-        BUYER_SPENDS_TWICE("signs one coin away to two sellers"),
-        SELLER_REFUNDS_TWICE("signs one coin back to two buyers"),
-        CLIENT_FORGES_EVIDENCE("attaches evidence that does not verify"),
-        CLIENT_MAKES_IT_UP("reports a seller who delivered"),
-        REPLICA_FALSIFIES_RESULTS("signs results that nobody computed"),
-        REPLICA_DENIES_SERVICE("signs refusals of what was done");
+    /** Fusion and panels both need fewer than a third. */
+    public static final int CORRUPT_PERMILLE_MAX = 333;
 
-        private final String words;
+    static final int REPLICAS = 4;
 
-        Lie(String words) {
-            this.words = words;
-        }
+    private static final int STORY_ROUNDS = 7;
+    private static final int STORY_TRADERS = 6;
+    private static final int STORY_SENSORS = 7;
 
-        public String words() {
-            return words;
-        }
+    /**
+     * How often things go wrong, in a thousand.
+     *
+     * @param cheating of a cheat's trades
+     * @param defects of the other sellers' trades
+     * @param misjudging of an honest arbiter's votes
+     */
+    record Rates(int cheating, int defects, int misjudging) {
+        static final Rates STORY = new Rates(1_000, 0, 0);
+        static final Rates AT_SCALE = new Rates(250, 10, 50);
     }
 
-    public Cast {
-        liars = Collections.unmodifiableSortedMap(new TreeMap<>(liars));
+    private final long seed;
+    private final int rounds;
+    private final Rates rates;
+    private final SensorField field;
+    private final List<String> buyers;
+    private final List<String> sellers;
+    private final List<String> arbiters;
+    private final RandomStream lots;
+    private final Map<String, Conduct> conducts = new TreeMap<>();
+    private final int tamperedReplica;
+
+    private record Sizes(int buyers, int sellers, int arbiters) {}
+
+    private Cast(long seed, int rounds, Rates rates, SensorField field, Sizes sizes) {
+        this.seed = seed;
+        this.rounds = rounds;
+        this.rates = rates;
+        this.field = field;
+        buyers = named("buyer", sizes.buyers);
+        sellers = named("seller", sizes.sellers);
+        arbiters = named("arbiter", sizes.arbiters);
+        lots = RandomStream.named(seed, "cast");
+        // The attacker restarts it. A restart of the first leader would only add a wait for the leader timeout.
+        tamperedReplica = 1 + lots.below(REPLICAS - 1);
     }
 
-    /** One liar of each kind, in a room with simulated sensors. */
-    public static Cast drawn(long seed) {
-        return drawn(seed, SensorField.simulated(seed));
+    /**
+     * The short story: each kind of misbehaviour once, and no honest mistakes. The roll has five arbiters, as that of a new group.
+     *
+     * @param measured the sensors; empty for seven simulated ones
+     */
+    public static Cast story(long seed, Optional<SensorField> measured) {
+        SensorField field = measured.orElseGet(() -> SensorField.simulated(seed, STORY_SENSORS));
+        Cast cast = new Cast(
+                seed, STORY_ROUNDS, Rates.STORY, field, new Sizes(STORY_TRADERS, STORY_TRADERS, CourtRules.SEATS));
+        cast.draw(cast.buyers, Conduct.DOUBLE_SPENDER, 1);
+        cast.draw(cast.buyers, Conduct.RIVAL, 1);
+        cast.draw(cast.sellers, Conduct.CHEAT, 1);
+        cast.draw(cast.sellers, Conduct.DENIER, 2);
+        cast.draw(cast.sellers, Conduct.OUTAGE, 1);
+        cast.draw(cast.arbiters, Conduct.FALSE_VOTER, 1);
+        cast.draw(field.constant(), Conduct.BIASED, 1);
+        return cast;
     }
 
-    /** One liar of each kind; the sensor among those that measured something in every round. */
-    public static Cast drawn(long seed, SensorField field) {
-        RandomStream stream = RandomStream.named(seed, "cast");
-        SortedMap<String, Lie> liars = new TreeMap<>();
-        liars.put(
-                stream.pick(field.constant()),
-                stream.pick(List.of(Lie.SENSOR_EQUIVOCATES, Lie.SENSOR_BREAKS_THE_RULES, Lie.SENSOR_IS_BIASED)));
-        List<String> buyers = new ArrayList<>(buyers());
-        String spender = stream.pick(buyers);
-        liars.put(spender, Lie.BUYER_SPENDS_TWICE);
-        buyers.remove(spender);
-        liars.put(stream.pick(buyers), stream.pick(List.of(Lie.CLIENT_FORGES_EVIDENCE, Lie.CLIENT_MAKES_IT_UP)));
-        liars.put(stream.pick(sellers()), Lie.SELLER_REFUNDS_TWICE);
-        liars.put(
-                stream.pick(replicas()),
-                stream.pick(List.of(Lie.REPLICA_FALSIFIES_RESULTS, Lie.REPLICA_DENIES_SERVICE)));
-        return new Cast(seed, field, liars);
-    }
+    /**
+     * A quarter of the members are arbiters, an eighth are sensors, and the others buy or sell. Cheats cheat in a quarter of
+     * their trades. Honest sellers have 1 % of defects, and honest arbiters err in 5 % of their votes.
+     *
+     * @param corruptPermille of each role, rounded down
+     * @param rounds each seller gets one order in each
+     */
+    public static Cast atScale(long seed, int members, int corruptPermille, int rounds) {
+        checkArgument(members >= MEMBERS_MIN && members <= MEMBERS_MAX, "expected 16 to 2,048 members");
+        checkArgument(corruptPermille >= 0 && corruptPermille <= CORRUPT_PERMILLE_MAX, "expected less than a third");
+        checkArgument(rounds >= 1, "expected at least 1 round");
+        int arbiters = Math.max(CourtRules.SEATS, members / 4);
+        int sensors = Math.max(SensorField.SENSORS_MIN, members / 8);
+        int traders = members - arbiters - sensors;
+        Sizes sizes = new Sizes(traders - traders / 2, traders / 2, arbiters);
+        Cast cast = new Cast(seed, rounds, Rates.AT_SCALE, SensorField.simulated(seed, sensors), sizes);
 
-    public boolean does(String name, Lie lie) {
-        return liars.get(name) == lie;
-    }
-
-    public boolean isHonest(String name) {
-        return !liars.containsKey(name);
-    }
-
-    public static List<String> replicas() {
-        return named("replica", REPLICAS);
-    }
-
-    public static List<String> buyers() {
-        return named("buyer", BUYERS);
-    }
-
-    public static List<String> sellers() {
-        return named("seller", SELLERS);
-    }
-
-    public List<String> sensors() {
-        return field.sensors();
-    }
-
-    public static List<String> arbiters() {
-        return named("arbiter", ARBITERS);
+        int badBuyers = sizes.buyers * corruptPermille / 1_000;
+        int rivals = (badBuyers + 2) / 4;
+        cast.draw(cast.buyers, Conduct.RIVAL, rivals);
+        cast.draw(cast.buyers, Conduct.DOUBLE_SPENDER, badBuyers - rivals);
+        int badSellers = sizes.sellers * corruptPermille / 1_000;
+        int deniers = 2 * (badSellers / 6);
+        cast.draw(cast.sellers, Conduct.DENIER, deniers);
+        cast.draw(cast.sellers, Conduct.CHEAT, badSellers - deniers);
+        cast.draw(cast.sellers, Conduct.OUTAGE, Math.max(1, sizes.sellers / 20));
+        cast.draw(cast.arbiters, Conduct.FALSE_VOTER, arbiters * corruptPermille / 1_000);
+        int badSensors = sensors * corruptPermille / 1_000;
+        cast.draw(cast.sensors(), Conduct.EQUIVOCATOR, badSensors / 2);
+        cast.draw(cast.sensors(), Conduct.BIASED, badSensors - badSensors / 2);
+        return cast;
     }
 
     private static List<String> named(String role, int count) {
         return IntStream.range(0, count).mapToObj(i -> role + "-" + i).toList();
+    }
+
+    private void draw(List<String> role, Conduct conduct, int count) {
+        List<String> free = new ArrayList<>(with(Conduct.HONEST, role));
+        for (int i = 0; i < count; i++) {
+            conducts.put(free.remove(lots.below(free.size())), conduct);
+        }
+    }
+
+    public long seed() {
+        return seed;
+    }
+
+    public int rounds() {
+        return rounds;
+    }
+
+    /** The names of all members. */
+    public List<String> members() {
+        return Stream.of(buyers, sellers, arbiters, sensors())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** How many members are corrupt. */
+    public int corrupt() {
+        return (int) conducts.values().stream().filter(Conduct::isCorrupt).count();
+    }
+
+    /** In the short story nothing is left to chance, so each offender must be caught. */
+    boolean isStory() {
+        return rates.equals(Rates.STORY);
+    }
+
+    Rates rates() {
+        return rates;
+    }
+
+    SensorField field() {
+        return field;
+    }
+
+    List<String> buyers() {
+        return buyers;
+    }
+
+    List<String> sellers() {
+        return sellers;
+    }
+
+    List<String> arbiters() {
+        return arbiters;
+    }
+
+    List<String> sensors() {
+        return field.sensors();
+    }
+
+    int tamperedReplica() {
+        return tamperedReplica;
+    }
+
+    /** The members that are not plainly honest. */
+    Map<String, Conduct> conducts() {
+        return ImmutableSortedMap.copyOf(conducts);
+    }
+
+    Conduct conduct(String member) {
+        return conducts.getOrDefault(member, Conduct.HONEST);
+    }
+
+    List<String> with(Conduct conduct) {
+        return with(conduct, members());
+    }
+
+    List<String> with(Conduct conduct, List<String> role) {
+        return role.stream().filter(member -> conduct(member) == conduct).toList();
+    }
+
+    /** The honest member that a corrupt one wrongs. Two deniers share one buyer. */
+    String victim(String member) {
+        Conduct conduct = conduct(member);
+        int place = with(conduct).indexOf(member);
+        List<String> victims =
+                with(Conduct.HONEST, conduct == Conduct.DENIER || conduct == Conduct.EQUIVOCATOR ? buyers : sellers);
+        return victims.get((conduct == Conduct.DENIER ? place / 2 : place) % victims.size());
+    }
+
+    /** A draw that depends only on the seed and the event, and so not on the order of events. */
+    boolean happens(int permille, String event) {
+        return RandomStream.named(seed, event).below(1_000) < permille;
     }
 }

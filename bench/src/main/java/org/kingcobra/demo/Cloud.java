@@ -1,127 +1,219 @@
 package org.kingcobra.demo;
 
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.SortedMap;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import org.kingcobra.arbiter.ArbiterRules;
-import org.kingcobra.arbiter.ArbiterService;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.internal.runtime.GroupLauncher;
+import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCommands.Attend;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.PanelAssumptions;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.demo.Scorecard.Finding;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.request.RequestService;
 
-/**
- * A whole cloud in one Java machine: four replicas, a mint, buyers and sellers, sensors, arbiters; one of each kind lies.
- * Equal casts give equal stories.
- */
-public final class Cloud {
-    private static final long SUPPLY_CAP = 1_000_000;
+/** A whole cloud in one JVM: the ledger, fusion, the market and the court, with the members of a {@link Cast}. */
+public final class Cloud implements AutoCloseable {
+    /** Stands for the engine where the services run without a group. */
+    public static final String NO_ENGINE = "none";
 
-    /** No leader fails here, so a slow machine must not be mistaken for one that did. */
+    /** In agreed time. */
+    private static final Duration ROUND = Duration.ofHours(1);
+
+    private static final long SUPPLY_CAP = 1_000_000_000;
+
+    /** No leader fails here, so a slow machine must not be taken for one that did. */
     private static final int LEADER_TIMEOUT_MILLIS = 20_000;
 
-    /** Corrupt arbiters that a panel withstands. */
-    private static final int CORRUPT_ARBITERS = 1;
-
-    /** Whole coins of the mint's only denomination. */
-    private static final ArbiterRules.Fines FINES =
-            new ArbiterRules.Fines(3 * MoneyAct.DENOMINATION, 2 * MoneyAct.DENOMINATION, 2 * MoneyAct.DENOMINATION);
-
-    /** How long a correct replica may take to catch up: half a minute. */
-    private static final int SETTLING_PAUSES = 3_000;
-
-    private static final int SETTLING_PAUSE_MILLIS = 10;
+    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(5_000, 120_000);
 
     private final Cast cast;
+    private final Venue venue;
     private final Company company;
-    private final ManualClock clock = new ManualClock();
 
-    private Cloud(Cast cast) {
+    private Cloud(Cast cast, Venue venue) {
         this.cast = cast;
-        this.company = new Company(cast);
+        this.venue = venue;
+        company = new Company(cast, venue);
     }
 
     /**
-     * Plays all acts on a group of its own and checks the invariants.
+     * Starts four replicas.
      *
      * @param engine by name; empty takes the library's own
-     * @param listener hears the story as it is told
      */
-    public static CloudReport play(Cast cast, Optional<String> engine, Consumer<String> listener) {
-        return new Cloud(cast).play(engine, listener);
-    }
-
-    private CloudReport play(Optional<String> engine, Consumer<String> listener) {
-        GroupOptions options = GroupOptions.DEFAULT
-                .withManualClock(clock)
-                .withSettings(EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
-                .withGenesis(company.genesis().nonce(), company.replicas());
-        options = engine.map(options::withEngine).orElse(options);
-        try (ReplicaGroup group = GroupLauncher.embedded(
-                Cast.REPLICAS, options, direct -> new FaultyReplica(cast, company, direct), mounts())) {
-            company.join(group);
-            return play(new Scene(cast, company, group, clock, new Story(listener)));
-        }
-    }
-
-    private CloudReport play(Scene scene) {
-        scene.advance(Scene.SECOND_MICROS);
-        CourtAct.enrol(scene);
-        MoneyAct.play(scene);
-        MarketAct.play(scene);
-        SensorAct.play(scene);
-        ReplicaAct.play(scene);
-        CourtAct.play(scene);
-        settle(scene);
-        CourtAct.tellVerdicts(scene);
-        CloudView view = CloudView.of(scene.group(), company.clients());
-        CloudInvariants invariants = new CloudInvariants(view);
-        List<String> caught = invariants.culprits().stream()
-                .map(company::name)
-                .filter(name -> !cast.isHonest(name))
-                .sorted()
+    public static Cloud onGroup(Cast cast, Optional<String> engine) {
+        String own = Replicas.engines().get(0);
+        List<Identity> replicas = IntStream.range(0, Cast.REPLICAS)
+                .mapToObj(id -> Company.identity(cast, replica(id)))
                 .toList();
-        return new CloudReport(
-                cast,
-                scene.group().guarantees().engine(),
-                scene.story().lines(),
-                caught,
-                invariants.check(cast.liars().keySet(), company::name));
+        GroupOptions options = GroupOptions.DEFAULT
+                .withEngine(engine.orElse(own))
+                .withSettings(GroupOptions.EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
+                .withClient(PATIENT)
+                .withGenesis(
+                        Digest.of(ByteString.copyFromUtf8("demo " + cast.seed()))
+                                .bytes(),
+                        replicas);
+        return new Cloud(cast, Venue.onGroup(options, services(cast).toArray(Mount[]::new)));
     }
 
-    /** Waits, without ordering anything, until all replicas have executed equally far: a correct one may be slow. */
-    private void settle(Scene scene) {
-        for (int pause = 0; pause < SETTLING_PAUSES && !isSettled(scene.group()); pause++) {
-            new CompletableFuture<Void>()
-                    .completeOnTimeout(null, SETTLING_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                    .join();
+    /** Runs the same services in the calling thread, without replicas. All members fare as they do on a group. */
+    public static Cloud inThisThread(Cast cast) {
+        return new Cloud(cast, Venue.inThisThread(services(cast).toArray(Mount[]::new)));
+    }
+
+    private static ClientId authority(Cast cast) {
+        return Company.identity(cast, Company.AUTHORITY).id();
+    }
+
+    /** The court assumes a quarter of corrupt arbiters, or the true share if that is larger. */
+    private static List<Mount> services(Cast cast) {
+        ClientId authority = authority(cast);
+        List<ClientId> roll = cast.arbiters().stream()
+                .map(name -> Company.identity(cast, name).id())
+                .toList();
+        int corruptPermille = (1_000 * cast.with(Conduct.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
+        PanelAssumptions usual = PanelAssumptions.USUAL;
+        return List.of(
+                Ledger.mount(LedgerConfiguration.usual(authority, SUPPLY_CAP)),
+                FusionService.MOUNT,
+                RequestService.mount(authority),
+                Court.mount(CourtRules.usual(authority, roll)
+                        .withBond(MoneyAct.BOND)
+                        .withAssumptions(new PanelAssumptions(
+                                Math.max(usual.corruptPermille(), corruptPermille), usual.honestErrorPermille()))));
+    }
+
+    private static String replica(int id) {
+        return "replica-" + id;
+    }
+
+    /**
+     * Plays all rounds, and compares the group's record with the cast. Call it once.
+     *
+     * @param progress hears the number of each round that has ended
+     */
+    public CloudReport play(IntConsumer progress) {
+        MoneyAct money = new MoneyAct(cast, company, venue);
+        money.join();
+        SortedMap<String, Long> unpaid = money.spendTwice();
+        SensorAct sensors = new SensorAct(cast, company);
+        MarketAct market = new MarketAct(cast, company, venue);
+        market.open();
+        for (int round = 1; round <= cast.rounds(); round++) {
+            sensors.play(round);
+            market.play(round, ROUND.multipliedBy(round - 1));
+            venue.advanceTo(ROUND.multipliedBy(round));
+            progress.accept(round);
         }
+        Company.allDone(cast.arbiters(), arbiter -> company.client(arbiter).submit(new Attend()));
+        return report(market, sensors, unpaid);
     }
 
-    private boolean isSettled(ReplicaGroup group) {
-        long distinct = IntStream.range(0, group.size().n())
-                .mapToLong(replica -> group.status(replica).sequence())
-                .distinct()
-                .count();
-        return distinct == 1;
+    private CloudReport report(MarketAct market, SensorAct sensors, SortedMap<String, Long> unpaid) {
+        List<Verdict> verdicts = Lists.reverse(new CourtReader(reader()).convictions(Integer.MAX_VALUE));
+        List<Finding> findings = new ArrayList<>();
+        List<String> unverified = new ArrayList<>();
+        for (Verdict verdict : verdicts) {
+            findings.add(new Finding(company.name(verdict.accused()), verdict.offence(), roundOf(verdict)));
+            if (verdict.offence().equals(Verdict.DOUBLE_SPEND) && !provesDoubleSpend(verdict)) {
+                unverified.add(company.name(verdict.accused()));
+            }
+        }
+        Scorecard score = Scorecard.of(
+                cast, Optional.empty(), findings, market.honestObservations() + sensors.honestObservations());
+        CloudView view = new CloudView(
+                venue.group().map(this::correctReplicas).orElse(List.of()),
+                reader().call(new TotalSupply()),
+                venue.audit().get(),
+                unverified,
+                unpaid,
+                market.rivalLosses(MoneyAct.BOND));
+        Narrator narrator = new Narrator(cast, company, market, verdicts, view);
+        List<Chapter> story = new ArrayList<>(narrator.chapters(sensors.lastRound()));
+        return new CloudReport(
+                venue.group().map(group -> group.guarantees().engine()).orElse(NO_ENGINE),
+                setting(),
+                List.copyOf(story),
+                score,
+                narrator.cases(),
+                view.rivalLosses(),
+                CloudInvariants.check(view, score, cast.isStory()));
     }
 
-    private Mount[] mounts() {
-        ClientId authority = company.id(Cast.AUTHORITY);
-        return new Mount[] {
-            Ledger.mount(LedgerConfiguration.usual(company.id(Cast.MINT), SUPPLY_CAP)),
-            FusionService.MOUNT,
-            RequestService.mount(authority),
-            ArbiterService.mount(ArbiterRules.usual(authority, CORRUPT_ARBITERS).with(FINES), company.genesis())
-        };
+    static int roundOf(Verdict verdict) {
+        return (int) Venue.sinceStart(verdict.at()).dividedBy(ROUND) + 1;
+    }
+
+    private boolean provesDoubleSpend(Verdict verdict) {
+        return verdict.ground() instanceof Verdict.Proof proof
+                && DoubleSpend.decode(proof.evidence())
+                        .match(
+                                evidence -> evidence.accused().equals(verdict.accused())
+                                        && evidence.reasonAgainst(reader().groupId(), Ed25519.fastest())
+                                                .isEmpty(),
+                                reason -> false);
+    }
+
+    /** Waits until they have all executed equally far, because a correct replica may be slow. */
+    private List<ReplicaStatus> correctReplicas(ReplicaGroup group) {
+        List<ReplicaStatus> statuses = new ArrayList<>();
+        Venue.await(() -> {
+            statuses.clear();
+            group.configurations().newest().voters().stream().map(group::status).forEach(statuses::add);
+            return statuses.stream().map(ReplicaStatus::sequence).distinct().count() == 1;
+        });
+        return statuses;
+    }
+
+    private String setting() {
+        String replicas = "4 replicas serve";
+        return Chapter.line(
+                "%s %d members, %d of them corrupt: %d buyers, %d sellers, %d sensors, %d arbiters.",
+                venue.group().isPresent() ? replicas : "One thread serves",
+                cast.members().size(),
+                cast.corrupt(),
+                cast.buyers().size(),
+                cast.sellers().size(),
+                cast.sensors().size(),
+                cast.arbiters().size());
+    }
+
+    /** A client that can read the cloud until it is closed. */
+    public Client reader() {
+        return company.client(Company.AUTHORITY);
+    }
+
+    /** The replicas; empty if the services run in the calling thread. */
+    public Optional<ReplicaGroup> group() {
+        return venue.group();
+    }
+
+    @Override
+    public void close() {
+        venue.group().ifPresent(ReplicaGroup::close);
     }
 }

@@ -1,21 +1,30 @@
 package org.kingcobra.demo;
 
 import java.util.List;
+import java.util.SortedMap;
 
 /**
- * How a cloud fared.
+ * How a cloud has fared. Equal casts give equal reports.
  *
- * @param engine what ordered it
- * @param story what happened, the same for equal seeds
- * @param caught the liars against whom something stands at the end, by name
+ * @param engine the engine that ordered it, or {@link Cloud#NO_ENGINE}
+ * @param setting the replicas and members, as a sentence
+ * @param rivalLosses how much each rival has lost by its disputes
  */
 public record CloudReport(
-        Cast cast, String engine, List<String> story, List<String> caught, List<InvariantCheck> invariants) {
-    public CloudReport {
-        story = List.copyOf(story);
-        caught = List.copyOf(caught);
-        invariants = List.copyOf(invariants);
-    }
+        String engine,
+        String setting,
+        List<Chapter> story,
+        Scorecard score,
+        Cases cases,
+        SortedMap<String, Long> rivalLosses,
+        List<InvariantCheck> invariants) {
+    /**
+     * The disputes that the court has admitted.
+     *
+     * @param wrong those that ended against the truth
+     * @param corruptVotes the votes of corrupt arbiters, all of them against the truth
+     */
+    public record Cases(int decided, int appealed, int wrong, int corruptArbiters, int corruptVotes) {}
 
     public boolean allHold() {
         return invariants.stream().noneMatch(InvariantCheck::isBroken);

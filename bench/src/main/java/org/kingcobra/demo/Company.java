@@ -1,87 +1,83 @@
 package org.kingcobra.demo;
 
-import com.google.protobuf.ByteString;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.MacClient;
 
-/** Everybody in a cloud by name: their keys, which follow from the seed, and their clients. */
+/** The keys and clients of all participants, by name. One thread uses it. */
 final class Company {
-    private final long seed;
+    static final String AUTHORITY = "authority";
+
+    private final Cast cast;
+    private final Venue venue;
     private final Map<String, Identity> identities = new TreeMap<>();
     private final Map<ClientId, String> names = new TreeMap<>();
     private final Map<String, Client> clients = new TreeMap<>();
+    private final Map<String, Long> minted = new TreeMap<>();
 
-    Company(Cast cast) {
-        this.seed = cast.seed();
-        List.of(
-                        List.of(Cast.MINT, Cast.AUTHORITY),
-                        Cast.replicas(),
-                        Cast.buyers(),
-                        Cast.sellers(),
-                        cast.sensors(),
-                        Cast.arbiters())
-                .forEach(role -> role.forEach(this::add));
+    Company(Cast cast, Venue venue) {
+        this.cast = cast;
+        this.venue = venue;
     }
 
-    private void add(String name) {
-        Identity identity = Identities.fromSeed(secret("identity " + name));
-        identities.put(name, identity);
-        names.put(identity.id(), name);
-    }
-
-    /** 32 bytes that follow from the seed: nobody's secret, for demonstrations only. */
-    ByteString secret(String purpose) {
-        return Digest.hasher()
-                .add(seed)
-                .addSized(ByteString.copyFromUtf8(purpose))
-                .digest()
-                .bytes();
+    /** Anybody can derive these keys, so they are only fit for a demonstration. */
+    static Identity identity(Cast cast, String name) {
+        return Identities.wellKnown("demo " + cast.seed() + " " + name);
     }
 
     Identity identity(String name) {
-        return Objects.requireNonNull(identities.get(name), name);
+        return identities.computeIfAbsent(name, unused -> {
+            Identity identity = identity(cast, name);
+            names.put(identity.id(), name);
+            return identity;
+        });
     }
 
     ClientId id(String name) {
         return identity(name).id();
     }
 
-    List<Identity> replicas() {
-        return Cast.replicas().stream().map(this::identity).toList();
-    }
-
-    Genesis genesis() {
-        return new Genesis(
-                secret("genesis"), replicas().stream().map(Identity::id).toList());
-    }
-
-    /** What people call an identity. */
-    String name(ClientId id) {
-        return names.getOrDefault(id, id.toString());
-    }
-
-    void join(ReplicaGroup group) {
-        identities.forEach((name, identity) -> {
-            if (!Cast.replicas().contains(name)) {
-                clients.put(name, group.client(identity));
-            }
-        });
+    String name(ClientId key) {
+        return names.getOrDefault(key, key.toString());
     }
 
     Client client(String name) {
-        return Objects.requireNonNull(clients.get(name), name);
+        return clients.computeIfAbsent(name, unused -> venue.clients().apply(identity(name)));
     }
 
-    Iterable<Client> clients() {
-        return clients.values();
+    /** The authority is also the mint. It answers with the first of the new coins. */
+    CompletableFuture<Answer<CoinId>> mint(long denomination, int count, String receiver) {
+        minted.merge(receiver, denomination * count, Long::sum);
+        return new MacClient(client(AUTHORITY)).mint(denomination, count, id(receiver));
+    }
+
+    /** The value that was minted for a participant. */
+    long minted(String name) {
+        return minted.getOrDefault(name, 0L);
+    }
+
+    long balance(String name) {
+        return new MacClient(client(name)).balance(id(name)).join().orThrow();
+    }
+
+    /** Starts an action for each item, and then waits for all. Use it only where the order cannot change the outcome. */
+    static <T, R> List<R> together(Collection<T> items, Function<T, CompletableFuture<R>> action) {
+        List<CompletableFuture<R>> started = items.stream().map(action).toList();
+        return started.stream().map(CompletableFuture::join).toList();
+    }
+
+    /** As {@link #together}, for requests that must be done. */
+    static <T, R> List<R> allDone(Collection<T> items, Function<T, CompletableFuture<Answer<R>>> request) {
+        return together(items, request).stream().map(Answer::orThrow).toList();
     }
 }

@@ -2,18 +2,10 @@ package org.kingcobra.demo;
 
 import java.util.Optional;
 
-/** One invariant and what it came to; no failure means that it holds. */
+/** One invariant and its result. It holds if there is no failure. */
 public record InvariantCheck(String name, Optional<String> failure) {
-    static InvariantCheck holds(String name) {
-        return new InvariantCheck(name, Optional.empty());
-    }
-
-    static InvariantCheck broken(String name, String how) {
-        return new InvariantCheck(name, Optional.of(how));
-    }
-
     static InvariantCheck of(String name, boolean holds, String otherwise) {
-        return holds ? holds(name) : broken(name, otherwise);
+        return new InvariantCheck(name, holds ? Optional.empty() : Optional.of(otherwise));
     }
 
     public boolean isBroken() {

@@ -1,149 +1,246 @@
 package org.kingcobra.demo;
 
-import static org.kingcobra.demo.Scene.await;
-
-import com.google.protobuf.ByteString;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multiset;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.arbiter.ArbiterCommands;
-import org.kingcobra.arbiter.Claim;
-import org.kingcobra.arbiter.ReplicaFaultVerifier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.MacCoin;
-import org.kingcobra.request.Complaint;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtStatus;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.mac.CoinId;
 import org.kingcobra.request.MarketClient;
-import org.kingcobra.request.MessageIds;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MessageId;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
 
-/** Buyers order from sellers and pay into escrow; one seller refunds two buyers with one coin, one loses a message, one buyer reports who delivered. */
+/** The trade of each round: buyers order, sellers deliver or do not, and buyers dispute. */
 final class MarketAct {
+    static final long PRICE = 10;
+
+    /** Twice as many as the lost disputes in a row that suspend a seller. */
+    static final int RIVAL_TRADES = 12;
+
     private static final TypeId TYPE = new TypeId(1);
-    private static final long PRICE = MoneyAct.DENOMINATION;
-    private static final long TIME_FRAME_MICROS = 60 * Scene.SECOND_MICROS;
+    private static final String NAME = "squares";
+    private static final Duration TIME_FRAME = Duration.ofMinutes(10);
+    private static final Duration DISPUTE_WINDOW = Duration.ofMinutes(30);
+    private static final int OUTAGE_FIRST_ROUND = 2;
+    private static final int OUTAGE_LAST_ROUND = 7;
+    private static final int COINS_PER_WAGE = 10;
 
-    private final Scene scene;
-    private final Map<String, MessageIds> messageIds = new TreeMap<>();
+    /** @param number the number to square. No two orders have the same */
+    private record Order(String buyer, String seller, long number) {}
 
-    private MarketAct(Scene scene) {
-        this.scene = scene;
+    private record Trade(Order order, RequestId request) {}
+
+    private final Cast cast;
+    private final Company company;
+    private final Venue venue;
+    private final Courtroom courtroom;
+    private final List<String> honestBuyers;
+    private final List<String> selling;
+
+    /** The coins that each buyer has set aside for orders. */
+    private final ListMultimap<String, CoinId> wallets = ArrayListMultimap.create();
+
+    private final List<Verdict> decisions = new ArrayList<>();
+    private final Multiset<String> refusedDisputes = HashMultiset.create();
+    private long orders;
+    private long honestObservations;
+
+    MarketAct(Cast cast, Company company, Venue venue) {
+        this.cast = cast;
+        this.company = company;
+        this.venue = venue;
+        courtroom = new Courtroom(cast, company);
+        honestBuyers = cast.with(Conduct.HONEST, cast.buyers());
+        selling = new ArrayList<>(cast.sellers());
     }
 
-    static void play(Scene scene) {
-        MarketAct act = new MarketAct(scene);
-        act.openMarket();
-        List<Runnable> reports = new ArrayList<>();
-        for (String seller : Cast.sellers()) {
-            act.trade(act.customerOf(seller), seller).ifPresent(reports::add);
+    void open() {
+        TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(DISPUTE_WINDOW));
+        company.client(Company.AUTHORITY).call(new DefineType(TYPE, NAME, Optional.empty(), terms));
+        Company.allDone(
+                selling, seller -> market(seller).offer(TYPE, NAME, PRICE, TimeUnit.MICROSECONDS.convert(TIME_FRAME)));
+    }
+
+    /** @param start of the round, since the start of the demo */
+    void play(int round, Duration start) {
+        // A denial shows only if the seller serves a later request, so these orders go first.
+        List<Trade> unserved = place(selling.stream()
+                .filter(seller -> cast.conduct(seller) == Conduct.DENIER)
+                .map(seller -> order(cast.victim(seller), seller))
+                .toList());
+        List<Trade> served = new ArrayList<>();
+        for (Trade trade : place(orders(round))) {
+            (isDown(trade.order.seller, round) ? unserved : served).add(trade);
+            honestObservations += cast.conduct(trade.order.seller) == Conduct.CHEAT ? 1 : 2;
         }
-        Cast.sellers().stream()
-                .filter(seller -> scene.cast().does(seller, Cast.Lie.SELLER_REFUNDS_TWICE))
-                .forEach(seller ->
-                        MoneyAct.spendTwice(scene, seller, Cast.buyers().subList(0, 2)));
-        scene.advance(TIME_FRAME_MICROS + Scene.SECOND_MICROS);
-        scene.story().tell("deadline  what was not delivered is refunded");
-        reports.forEach(Runnable::run);
+        Company.allDone(
+                served,
+                trade -> market(trade.order.seller)
+                        .reply(trade.request, PRICE, Squares.goods(trade.order.number, isPoor(trade.order))));
+
+        venue.advanceTo(start.plus(TIME_FRAME).plusMinutes(1));
+        List<Trade> disputed = new ArrayList<>(unserved);
+        served.stream()
+                .filter(trade -> isPoor(trade.order) || cast.conduct(trade.order.buyer) == Conduct.RIVAL)
+                .forEach(disputed::add);
+        List<Long> cases = dispute(disputed);
+        courtroom.sit();
+        decisions.addAll(Company.allDone(
+                cases, number -> company.client(Company.AUTHORITY).submit(new LookUpVerdict(number))));
+        venue.advanceTo(start.plus(TIME_FRAME).plus(DISPUTE_WINDOW).plusMinutes(2));
     }
 
-    private void openMarket() {
-        await(market(Cast.AUTHORITY).defineType(TYPE, "translation"));
-        for (String seller : Cast.sellers()) {
-            await(market(seller).offer(TYPE, "translation-by-" + seller, PRICE, TIME_FRAME_MICROS));
+    /** The honest buyers take turns at the sellers, and each rival buys from its victim. */
+    private List<Order> orders(int round) {
+        List<Order> all = new ArrayList<>();
+        for (String seller : selling) {
+            int turn = all.size() + round;
+            String buyer = honestBuyers.get(turn % honestBuyers.size());
+            boolean isDenied = cast.conduct(seller) == Conduct.DENIER && buyer.equals(cast.victim(seller));
+            all.add(order(isDenied ? honestBuyers.get((turn + 1) % honestBuyers.size()) : buyer, seller));
         }
-        scene.story().tell("market    %d sellers offer a translation for %d", Cast.SELLERS, PRICE);
-    }
-
-    /** Whoever means to slander buys from a seller who delivers; an honest buyer from the others. */
-    private String customerOf(String seller) {
-        boolean delivers = seller.equals(firstHonestSeller());
-        return Cast.buyers().stream()
-                .filter(buyer -> delivers ? slanders(buyer) : scene.cast().isHonest(buyer))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private boolean slanders(String buyer) {
-        return scene.cast().does(buyer, Cast.Lie.CLIENT_FORGES_EVIDENCE)
-                || scene.cast().does(buyer, Cast.Lie.CLIENT_MAKES_IT_UP);
-    }
-
-    /** Orders, and plays the seller; what the buyer reports later, if anything. */
-    private Optional<Runnable> trade(String buyer, String seller) {
-        MacCoin coin =
-                await(new MacClient(scene.client(buyer)).coins()).orThrow().get(0);
-        PurchaseOrder order = new PurchaseOrder(
-                messageIds(buyer).next(),
-                TYPE,
-                Optional.of(scene.company().id(seller)),
-                PRICE,
-                List.of(coin.id()),
-                0,
-                ByteString.copyFromUtf8("please translate this"),
-                Optional.empty());
-        ServiceRequest request = await(market(buyer).request(order)).orThrow();
-        scene.story().tell("%-9s orders from %s and pays %d into escrow", buyer, seller, PRICE);
-        deliver(seller, buyer, request.id());
-        return report(buyer, seller, request.id());
-    }
-
-    private void deliver(String seller, String buyer, RequestId request) {
-        if (losesItsReply(seller)) {
-            scene.story().tell("%-9s replies to %s, and the reply is lost", seller, buyer);
-            return;
+        if (round <= RIVAL_TRADES) {
+            cast.with(Conduct.RIVAL).forEach(rival -> all.add(order(rival, cast.victim(rival))));
         }
-        Answer<ServiceRequest> answer = await(market(seller).reply(request, PRICE, ByteString.copyFromUtf8("voici")));
-        scene.story()
-                .tell(
-                        "%-9s replies to %s and charges %d: %s",
-                        seller, buyer, PRICE, answer.status().name());
+        return all;
     }
 
-    private Optional<Runnable> report(String buyer, String seller, RequestId request) {
-        if (losesItsReply(seller)) {
-            return Optional.of(() -> file(buyer, seller, request, Claim.NOT_ANSWERED.attachment()));
+    private Order order(String buyer, String seller) {
+        return new Order(buyer, seller, ++orders);
+    }
+
+    private boolean isDown(String seller, int round) {
+        return cast.conduct(seller) == Conduct.OUTAGE && round >= OUTAGE_FIRST_ROUND && round <= OUTAGE_LAST_ROUND;
+    }
+
+    private boolean isPoor(Order order) {
+        Cast.Rates rates = cast.rates();
+        return cast.happens(
+                cast.conduct(order.seller) == Conduct.CHEAT ? rates.cheating() : rates.defects(),
+                "poor goods " + order.number);
+    }
+
+    /** The market refuses orders to a suspended seller, who then gets no more. */
+    private List<Trade> place(List<Order> wanted) {
+        fillWallets(wanted);
+        List<Answer<ServiceRequest>> answers = Company.together(wanted, this::send);
+        List<Trade> placed = new ArrayList<>();
+        for (int i = 0; i < wanted.size(); i++) {
+            Order order = wanted.get(i);
+            Answer<ServiceRequest> answer = answers.get(i);
+            if (answer.isDone() || !isSuspended(order.seller)) {
+                placed.add(new Trade(order, answer.orThrow().id()));
+            } else {
+                selling.remove(order.seller);
+            }
         }
-        if (!slanders(buyer)) {
-            return Optional.empty();
+        return placed;
+    }
+
+    private boolean isSuspended(String member) {
+        return company.client(member).call(new LookUpMember(company.id(member))).standing() == Standing.SUSPENDED;
+    }
+
+    /** An order needs a coin of exactly the price. The mint pays wages in such coins. */
+    private void fillWallets(List<Order> wanted) {
+        Multiset<String> needs =
+                HashMultiset.create(wanted.stream().map(Order::buyer).toList());
+        List<String> paid = cast.buyers().stream()
+                .filter(buyer -> wallets.get(buyer).size() < needs.count(buyer))
+                .toList();
+        List<CoinId> firsts = Company.allDone(paid, buyer -> company.mint(PRICE, COINS_PER_WAGE, buyer));
+        for (int i = 0; i < paid.size(); i++) {
+            for (int coin = 0; coin < COINS_PER_WAGE; coin++) {
+                wallets.put(paid.get(i), new CoinId(firsts.get(i).serial() + coin));
+            }
         }
-        ByteString attachment = scene.cast().does(buyer, Cast.Lie.CLIENT_FORGES_EVIDENCE)
-                ? ArbiterCommands.attachment(ReplicaFaultVerifier.KIND, ByteString.copyFromUtf8("trust me"))
-                : Claim.NOT_ANSWERED.attachment();
-        return Optional.of(() -> file(buyer, seller, request, attachment));
     }
 
-    /** An honest seller whose message does not arrive: nobody may be convicted for that. */
-    private boolean losesItsReply(String seller) {
-        return scene.cast().isHonest(seller) && !seller.equals(firstHonestSeller());
+    private CompletableFuture<Answer<ServiceRequest>> send(Order order) {
+        return market(order.buyer)
+                .request(new PurchaseOrder(
+                        new MessageId(0, Venue.epochMicros(Duration.ZERO) / 1_000, order.number),
+                        TYPE,
+                        Optional.of(company.id(order.seller)),
+                        PRICE,
+                        List.of(wallets.get(order.buyer).remove(0)),
+                        0,
+                        Squares.order(order.number),
+                        Optional.empty()));
     }
 
-    private String firstHonestSeller() {
-        return Cast.sellers().stream()
-                .filter(scene.cast()::isHonest)
-                .findFirst()
-                .orElseThrow();
+    /** Disputes go one after the other, because the number of a case seeds the draw of its panel. */
+    private List<Long> dispute(List<Trade> trades) {
+        List<Long> cases = new ArrayList<>();
+        for (Trade trade : trades) {
+            Answer<Long> opened =
+                    courtroom.litigant(trade.order.buyer).dispute(trade.request).join();
+            if (opened.is(CourtStatus.NOT_DISPUTABLE)) {
+                refusedDisputes.add(trade.order.seller);
+            } else {
+                cases.add(opened.orThrow());
+                wallets.removeAll(trade.order.buyer); // The ledger may take any of these coins for the fees.
+            }
+        }
+        return cases;
     }
 
-    private void file(String buyer, String seller, RequestId request, ByteString attachment) {
-        ClientId accused = scene.company().id(seller);
-        var answer = await(market(buyer).report(new Complaint(accused, Optional.of(request), List.of(attachment))));
-        scene.story().tell("%-9s reports %s: %s", buyer, seller, answer.status().name());
+    private MarketClient market(String member) {
+        return new MarketClient(company.client(member));
     }
 
-    private MarketClient market(String name) {
-        return new MarketClient(scene.client(name));
+    /** The verdicts of all cases so far, oldest first. */
+    List<Verdict> decisions() {
+        return List.copyOf(decisions);
     }
 
-    private MessageIds messageIds(String buyer) {
-        return messageIds.computeIfAbsent(
-                buyer,
-                name -> MessageIds.of(
-                        scene.company().id(name), -1, () -> scene.clock().getAsLong() / 1_000));
+    /** How many claims against a seller the court has not admitted. */
+    int refusedDisputes(String seller) {
+        return refusedDisputes.count(seller);
+    }
+
+    /** How often a test has observed a seller that does not commit the test's offence. */
+    long honestObservations() {
+        return honestObservations;
+    }
+
+    /** What each rival has lost, apart from its bond and from the price of the goods that it got. */
+    SortedMap<String, Long> rivalLosses(long bond) {
+        SortedMap<String, Long> losses = new TreeMap<>();
+        for (String rival : cast.with(Conduct.RIVAL)) {
+            long prices = decisions.stream()
+                            .filter(verdict -> verdict.victim().equals(Optional.of(company.id(rival))))
+                            .filter(verdict -> !isTrueClaim(verdict))
+                            .count()
+                    * PRICE;
+            losses.put(rival, company.minted(rival) - bond - prices - company.balance(rival));
+        }
+        return losses;
+    }
+
+    static boolean isTrueClaim(Verdict decision) {
+        return Squares.isClaimTrue(((Verdict.Decision) decision.ground()).matter());
+    }
+
+    static boolean isWrong(Verdict decision) {
+        return decision.outcome().orElseThrow().isForClaimant() != isTrueClaim(decision);
     }
 }

@@ -1,80 +1,78 @@
 package org.kingcobra.demo;
 
-import static org.kingcobra.demo.Scene.await;
-
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import org.kingcobra.bft.Answer;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtRules;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
-import org.kingcobra.mac.Moves;
+import org.kingcobra.mac.MacTransaction;
 import org.kingcobra.mac.PaymentSlip;
-import org.kingcobra.mac.Redeemed;
 import org.kingcobra.mac.Spend;
 
-/** The mint issues coins, one is given away, and a buyer promises one to two sellers. */
+/** The members get their money and lock their bonds. Then each double spender pays with a coin that it moves away. */
 final class MoneyAct {
-    static final long DENOMINATION = 10;
-    private static final int COINS_EACH = 20;
-    private static final long SLIPS_HOLD_MICROS = 3_600 * Scene.SECOND_MICROS;
+    static final long BOND = 100;
 
-    private MoneyAct() {}
+    /** The value of a double spender's slip. */
+    static final long SLIP = 50;
 
-    static void play(Scene scene) {
-        List<String> holders = new ArrayList<>(Cast.buyers());
-        holders.addAll(Cast.sellers());
-        MacClient mint = new MacClient(scene.client(Cast.MINT));
-        for (String holder : holders) {
-            await(mint.mint(DENOMINATION, COINS_EACH, scene.company().id(holder)));
-        }
-        scene.story()
-                .tell(
-                        "mint      issues %d coins of %d to each of %d participants",
-                        COINS_EACH, DENOMINATION, holders.size());
-        for (String buyer : Cast.buyers()) {
-            if (scene.cast().does(buyer, Cast.Lie.BUYER_SPENDS_TWICE)) {
-                spendTwice(scene, buyer, Cast.sellers().subList(0, 2));
-            } else {
-                payOnce(scene, buyer);
-            }
-        }
+    private static final int SPENDER_COINS = 6;
+
+    private final Cast cast;
+    private final Company company;
+    private final Venue venue;
+
+    MoneyAct(Cast cast, Company company, Venue venue) {
+        this.cast = cast;
+        this.company = company;
+        this.venue = venue;
     }
 
-    private static void payOnce(Scene scene, String buyer) {
-        MacCoin coin =
-                await(new MacClient(scene.client(buyer)).coins()).orThrow().get(0);
-        String receiver = Cast.sellers().get(0);
-        Moves moves = await(coin.move(scene.company().id(receiver)));
-        scene.story()
-                .tell(
-                        "%-9s moves %s to %s: %s",
-                        buyer, coin.id(), receiver, moves.statuses().get(0));
+    /** Each member can afford as many lost appeals as a rival brings. */
+    void join() {
+        // A verdict names the double spender's coin, so these serial numbers must be equal in each run.
+        cast.with(Conduct.DOUBLE_SPENDER)
+                .forEach(spender ->
+                        company.mint(SLIP, SPENDER_COINS, spender).join().orThrow());
+        long fees = (long) MarketAct.RIVAL_TRADES
+                * (CourtRules.SEATS + cast.arbiters().size());
+        Company.allDone(
+                cast.members().stream()
+                        .filter(member -> cast.conduct(member) != Conduct.DOUBLE_SPENDER)
+                        .toList(),
+                member -> company.mint(BOND, 2 + (int) (fees / BOND), member));
+        Company.allDone(cast.members(), member -> company.client(member).submit(new Join(member)));
     }
 
-    /** Both receivers get a payment slip for the same coin: the first to bring it has the coin, the other has the proof. */
-    static void spendTwice(Scene scene, String payer, List<String> receivers) {
-        MacCoin coin =
-                await(new MacClient(scene.client(payer)).coins()).orThrow().get(0);
-        long deadlineMicros = scene.clock().getAsLong() + SLIPS_HOLD_MICROS;
-        List<PaymentSlip> slips = receivers.stream()
-                .map(receiver -> PaymentSlip.sign(
-                        scene.company().genesis().groupId(),
-                        scene.company().identity(payer),
-                        0,
-                        List.of(new Spend(coin.id(), coin.hop(), scene.company().id(receiver))),
-                        deadlineMicros))
-                .toList();
-        for (String receiver : receivers) {
-            scene.story().tell("%-9s hands %s a payment slip for %s", payer, receiver, coin.id());
+    /** Plays all double spends, and returns how much each victim lacks afterwards of the value of its slips. */
+    SortedMap<String, Long> spendTwice() {
+        SortedMap<String, Long> due = new TreeMap<>();
+        List<String> spenders = cast.with(Conduct.DOUBLE_SPENDER);
+        for (String spender : spenders) {
+            String victim = cast.victim(spender);
+            due.put(victim, due.computeIfAbsent(victim, company::balance) + SLIP);
+            spendTwice(spender, victim);
         }
-        for (int i = 0; i < receivers.size(); i++) {
-            MacClient receiver = new MacClient(scene.client(receivers.get(i)));
-            Answer<Redeemed> answer = await(receiver.redeem(slips.get(i)));
-            String status =
-                    answer.value().filter(redeemed -> !redeemed.isPaid()).isPresent()
-                            ? "DOUBLE_SPEND"
-                            : answer.status().name();
-            scene.story().tell("%-9s brings the slip to the ledger: %s", receivers.get(i), status);
-        }
+        venue.advanceTo(Duration.ofSeconds(1)); // The court pays by a timer.
+        due.replaceAll((victim, balance) -> balance - company.balance(victim));
+        return due;
+    }
+
+    private void spendTwice(String spender, String victim) {
+        MacClient purse = new MacClient(company.client(spender));
+        List<MacCoin> coins = purse.coins().join().orThrow();
+        PaymentSlip slip = PaymentSlip.sign(
+                company.client(spender).groupId(),
+                company.identity(spender),
+                0,
+                List.of(new Spend(coins.get(0).id(), coins.get(0).hop(), company.id(victim))),
+                Venue.epochMicros(Duration.ofHours(1)));
+        MacTransaction flight = purse.transaction();
+        coins.forEach(coin -> flight.pay(coin, company.id("second key of " + spender)));
+        flight.submit().join();
+        new MacClient(company.client(victim)).redeem(slip).join().orThrow();
     }
 }

@@ -32,7 +32,6 @@ public record SensorField(
     public static final long REACH_MAX = Interval.LIMIT / 8;
 
     private static final String ROLE = "sensor-";
-    private static final int SIMULATED_SENSORS = 50;
 
     /** The temperature around which simulated sensors measure, in thousandths of a degree. */
     private static final long TRUTH_MILLIDEGREES = 21_300;
@@ -57,11 +56,11 @@ public record SensorField(
                 REACH_MAX);
     }
 
-    /** Fifty sensors in one room. */
-    public static SensorField simulated(long seed) {
+    /** Sensors in one room. */
+    public static SensorField simulated(long seed, int count) {
         RandomStream noise = RandomStream.named(seed, "sensor noise");
         List<List<Optional<Interval>>> truth = new ArrayList<>();
-        for (int sensor = 0; sensor < SIMULATED_SENSORS; sensor++) {
+        for (int sensor = 0; sensor < count; sensor++) {
             List<Optional<Interval>> ofSensor = new ArrayList<>();
             for (int round = 0; round < ROUNDS; round++) {
                 long middle = TRUTH_MILLIDEGREES + noise.below(2 * NOISE_MILLIDEGREES + 1) - NOISE_MILLIDEGREES;
@@ -70,7 +69,7 @@ public record SensorField(
             }
             truth.add(ofSensor);
         }
-        List<String> names = numbered(0, SIMULATED_SENSORS).map(ROLE::concat).toList();
+        List<String> names = numbered(0, count).map(ROLE::concat).toList();
         List<String> rounds = numbered(1, ROUNDS).toList();
         return new SensorField(new Unit("celsius", 3), names, rounds, truth, "readings");
     }

@@ -1,6 +1,6 @@
 /**
- * A whole cloud on a real group: who plays and who lies is drawn from a seed, the acts are played one after the other, and the
- * invariants are checked on what the replicas hold. Talks to the group through its public API only. Open
+ * The demo: members trade on a group with a court, and some of them misbehave. The acts play the members through the public
+ * API. They report nobody: the group finds the offenders, and the demo compares its record with the cast. Open
  * {@link org.kingcobra.demo.Cloud} first.
  */
 @NullMarked

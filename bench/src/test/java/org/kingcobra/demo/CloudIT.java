@@ -3,25 +3,37 @@ package org.kingcobra.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.court.Matter;
 
 class CloudIT {
-    @Test
-    void everyLiarIsCaughtAndNobodyElse() {
-        for (long seed : new long[] {3, 7, 8}) {
-            CloudReport report = Cloud.play(Cast.drawn(seed), Optional.empty(), line -> {});
-            assertTrue(report.allHold(), () -> "kingcobra demo --seed " + seed + ": " + report.invariants());
-            assertEquals(report.cast().liars().size(), report.caught().size());
+    private static CloudReport played(Cloud cloud, String replay) {
+        try (cloud) {
+            CloudReport report = cloud.play(round -> {});
+            assertTrue(report.allHold(), () -> "kingcobra demo " + replay + ": " + report.invariants());
+            return report;
         }
     }
 
+    /** A group orders concurrent commands as it likes. One thread orders them in one way, so this also shows determinism. */
     @Test
-    void equalSeedsTellEqualStories() {
+    void theStoryCatchesEachOffenderAndEndsAsItDoesInOneThread() {
+        Cast cast = Cast.story(3, Optional.empty());
+        CloudReport onGroup = played(Cloud.onGroup(cast, Optional.empty()), "--seed 3");
         assertEquals(
-                Cloud.play(Cast.drawn(5), Optional.empty(), line -> {}),
-                Cloud.play(Cast.drawn(5), Optional.empty(), line -> {}));
+                List.of("double spend 1", "poor goods 1", "denial 2", "false readings 1"),
+                onGroup.score().offences().stream()
+                        .map(row -> row.name() + " " + row.caught())
+                        .toList());
+
+        CloudReport local = played(Cloud.inThisThread(cast), "--seed 3 --local");
+        assertEquals(local.story(), onGroup.story());
+        assertEquals(local.cases(), onGroup.cases());
     }
 
     @Test
@@ -29,9 +41,56 @@ class CloudIT {
         assertEquals(
                 10,
                 LongStream.rangeClosed(1, 10)
-                        .mapToObj(Cast::drawn)
-                        .map(Cast::liars)
+                        .mapToObj(seed -> Cast.story(seed, Optional.empty()).conducts())
                         .distinct()
                         .count());
+    }
+
+    @Test
+    void aQuarterOfTheMembersAndOfTheRollIsCorrupt() {
+        Cast cast = Cast.atScale(1, 257, 250, 75);
+        assertEquals(
+                List.of(257, 64, 64, 16),
+                List.of(
+                        cast.members().size(),
+                        cast.corrupt(),
+                        cast.arbiters().size(),
+                        cast.with(Conduct.FALSE_VOTER).size()));
+    }
+
+    @Test
+    void aSmallCloudFindsItsOffendersDespiteHonestMistakes() {
+        CloudReport report = atScale(1, 64);
+        assertEquals(
+                List.of(5, 0L),
+                List.of(
+                        report.score().offences().size(),
+                        report.score().offences().stream()
+                                .filter(row -> !row.missed().isEmpty())
+                                .count()),
+                report.score()::toString);
+        assertTrue(report.cases().appealed() > 0 && !report.rivalLosses().isEmpty(), report::toString);
+    }
+
+    /** The invariants of each run cover the provable offences, the rivals, and that no honest member is convicted. */
+    @Test
+    @Tag("nightly")
+    void twentySeedsOf257MembersFindNineteenOfTwentyCheatsWithin75Trades() {
+        List<Scorecard.Row> cheats = new ArrayList<>();
+        for (long seed = 1; seed <= 20; seed++) {
+            atScale(seed, 257).score().offences().stream()
+                    .filter(row -> row.name().equals(Matter.POOR_GOODS))
+                    .forEach(cheats::add);
+        }
+        int offenders = cheats.stream().mapToInt(Scorecard.Row::offenders).sum();
+        int caught = cheats.stream().mapToInt(Scorecard.Row::caught).sum();
+        assertEquals(280, offenders);
+        assertTrue(caught >= 0.95 * offenders, caught + " of " + offenders);
+    }
+
+    private static CloudReport atScale(long seed, int members) {
+        return played(
+                Cloud.inThisThread(Cast.atScale(seed, members, 250, 75)),
+                "--seed " + seed + " --members " + members + " --local");
     }
 }

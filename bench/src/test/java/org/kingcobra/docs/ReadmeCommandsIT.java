@@ -44,6 +44,11 @@ class ReadmeCommandsIT {
     void theDemoChecksEveryInvariantAndFindsNoneBroken() throws IOException {
         List<String> lines = run(commands().get(1)).lines().toList();
         assertEquals("seed 7", lines.get(0));
+        List<String> shown = Files.readAllLines(ROOT.resolve("README.md")).stream()
+                .dropWhile(line -> !line.startsWith("offence  "))
+                .takeWhile(line -> !line.equals("```"))
+                .toList();
+        assertTrue(shown.size() > 1 && lines.containsAll(shown), lines::toString);
         assertTrue(lines.stream().filter(line -> line.startsWith("PASS ")).count() >= 5, lines::toString);
         assertTrue(lines.stream().noneMatch(line -> line.startsWith("FAIL ")), lines::toString);
     }

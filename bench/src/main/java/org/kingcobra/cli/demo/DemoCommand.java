@@ -1,13 +1,7 @@
 package org.kingcobra.cli.demo;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +16,6 @@ import org.kingcobra.cli.fuse.ReadingOptions;
 import org.kingcobra.demo.Cast;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
-import org.kingcobra.demo.InvariantCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,17 +24,23 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "demo",
-        description = "Plays a whole cloud in which one of each kind lies, and shows who is caught and how.",
+        description =
+                "Plays a cloud with corrupt members and a tampered replica, and shows how the group catches them.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
+            "Without --members, --corrupt and --rounds it tells a short story. With any of them it plays at scale.",
             "Equal seeds give equal output; durations go to standard error.",
             "Exit status: 0 if every invariant holds, 1 if one is broken or a line malformed, 2 for wrong usage, 3 if the group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class DemoCommand implements Callable<Integer> {
-    static final String SCHEMA = "kingcobra.demo";
-    static final int SCHEMA_VERSION = 1;
+    private static final int USUAL_MEMBERS = 257;
+    private static final double USUAL_CORRUPT = 0.25;
+    private static final int USUAL_ROUNDS = 75;
+
+    /** A round is an hour, and a sentence ends after 30 days. */
+    private static final int ROUNDS_MAX = 700;
 
     @Spec
     private CommandSpec spec;
@@ -50,11 +49,29 @@ final class DemoCommand implements Callable<Integer> {
             names = "--seed",
             paramLabel = "S",
             defaultValue = "1",
-            description = "draws who lies and how; default ${DEFAULT-VALUE}")
+            description = "draws the corrupt members; default ${DEFAULT-VALUE}")
     private long seed;
+
+    @Option(names = "--members", paramLabel = "N", description = "16 to 2048; default at scale: " + USUAL_MEMBERS)
+    private @Nullable Integer members;
+
+    @Option(
+            names = "--corrupt",
+            paramLabel = "SHARE",
+            description = "of each role, 0 to 0.333; default at scale: " + USUAL_CORRUPT)
+    private @Nullable Double corrupt;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "each seller gets one order in each; default at scale: " + USUAL_ROUNDS)
+    private @Nullable Integer rounds;
 
     @Option(names = "--engine", paramLabel = "NAME", description = "which engine orders; default: smart")
     private @Nullable String engine;
+
+    @Option(names = "--local", description = "runs the services in one thread, without replicas")
+    private boolean local;
 
     @Option(
             names = "--readings",
@@ -71,106 +88,50 @@ final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         Optional<String> wantedEngine = Engines.wanted(engine);
-        PrintWriter out = spec.commandLine().getOut();
-        PrintWriter err = spec.commandLine().getErr();
+        expect(!local || engine == null, "expected --local or --engine, not both: no engine runs without replicas");
+        boolean isAtScale = members != null || corrupt != null || rounds != null;
+        expect(!isAtScale || readings == null, "expected --readings without --members, --corrupt and --rounds");
         long startNanos = System.nanoTime();
-        ProgressPrinter progress = new ProgressPrinter(err);
+        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         MeasuredField measured = measured(progress);
-        Cast cast = measured.field().map(field -> Cast.drawn(seed, field)).orElseGet(() -> Cast.drawn(seed));
-        CloudReport report = Cloud.play(cast, wantedEngine, progress::at);
-        out.print(json ? json(report) : text(report));
-        err.println("kingcobra: played in " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms");
-        return report.allHold() && !measured.malformed() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        Cast cast = isAtScale ? castAtScale() : Cast.story(seed, measured.field());
+        try (Cloud cloud = local ? Cloud.inThisThread(cast) : Cloud.onGroup(cast, wantedEngine)) {
+            CloudReport report = cloud.play(round -> progress.bar("round", round, cast.rounds()));
+            spec.commandLine().getOut().print(json ? DemoJson.of(cast, report) : DemoText.of(cast, report));
+            spec.commandLine().getOut().flush();
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            spec.commandLine().getErr().println("kingcobra: played in " + millis + " ms");
+            return report.allHold() && !measured.malformed() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        }
+    }
+
+    private Cast castAtScale() throws UsageException {
+        int size = Objects.requireNonNullElse(members, USUAL_MEMBERS);
+        double share = Objects.requireNonNullElse(corrupt, USUAL_CORRUPT);
+        int length = Objects.requireNonNullElse(rounds, USUAL_ROUNDS);
+        expect(
+                size >= Cast.MEMBERS_MIN && size <= Cast.MEMBERS_MAX,
+                "expected --members of " + Cast.MEMBERS_MIN + " to " + Cast.MEMBERS_MAX + ", got " + size);
+        long permille = Math.round(1_000 * share);
+        expect(
+                share >= 0 && permille <= Cast.CORRUPT_PERMILLE_MAX,
+                "expected --corrupt of 0 to 0.333, because fusion tolerates less than a third; got " + share);
+        expect(length >= 1 && length <= ROUNDS_MAX, "expected --rounds of 1 to " + ROUNDS_MAX + ", got " + length);
+        return Cast.atScale(seed, size, (int) permille, length);
     }
 
     private MeasuredField measured(ProgressPrinter progress) throws UsageException {
         if (readings != null) {
             return MeasuredField.read(readings, columns, spec.commandLine().getErr()::println, progress);
         }
-        if (!columns.areDefault()) {
-            throw new UsageException("expected --readings FILE beside what chooses its columns and rows");
-        }
+        expect(columns.areDefault(), "expected --readings FILE beside what chooses its columns and rows");
         return MeasuredField.NONE;
     }
 
-    private static String text(CloudReport report) {
-        StringBuilder text = new StringBuilder();
-        text.append("seed ").append(report.cast().seed()).append('\n');
-        text.append("engine ").append(report.engine()).append('\n');
-        text.append(String.format(
-                Locale.ROOT,
-                "cloud     %d replicas, 1 mint, %d buyers, %d sellers, %d sensors, %d arbiters\n",
-                Cast.REPLICAS,
-                Cast.BUYERS,
-                Cast.SELLERS,
-                report.cast().sensors().size(),
-                Cast.ARBITERS));
-        report.story().forEach(line -> text.append(line).append('\n'));
-        text.append("\nwho lied, and was it noticed:\n");
-        report.cast()
-                .liars()
-                .forEach((name, lie) -> text.append(String.format(
-                        Locale.ROOT,
-                        "  %-10s %s: %s\n",
-                        name,
-                        lie.words(),
-                        report.caught().contains(name) ? "caught" : "not caught")));
-        text.append('\n');
-        for (InvariantCheck check : report.invariants()) {
-            text.append(check.failure()
-                            .map(how -> "FAIL " + check.name() + ": " + how)
-                            .orElse("PASS " + check.name()))
-                    .append('\n');
+    private static void expect(boolean condition, String message) throws UsageException {
+        if (!condition) {
+            throw new UsageException(message);
         }
-        return text.toString();
-    }
-
-    private static String json(CloudReport report) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField("schema", SCHEMA);
-            json.writeNumberField("version", SCHEMA_VERSION);
-            json.writeNumberField("seed", report.cast().seed());
-            json.writeStringField("engine", report.engine());
-            json.writeArrayFieldStart("story");
-            for (String line : report.story()) {
-                json.writeString(line);
-            }
-            json.writeEndArray();
-            writeLiars(json, report);
-            writeInvariants(json, report);
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new AssertionError("a string writer does no input or output", e);
-        }
-        return text + "\n";
-    }
-
-    private static void writeLiars(JsonGenerator json, CloudReport report) throws IOException {
-        json.writeArrayFieldStart("liars");
-        for (Map.Entry<String, Cast.Lie> liar : report.cast().liars().entrySet()) {
-            json.writeStartObject();
-            json.writeStringField("name", liar.getKey());
-            json.writeStringField("lie", liar.getValue().name());
-            json.writeBooleanField("caught", report.caught().contains(liar.getKey()));
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    private static void writeInvariants(JsonGenerator json, CloudReport report) throws IOException {
-        json.writeArrayFieldStart("invariants");
-        for (InvariantCheck check : report.invariants()) {
-            json.writeStartObject();
-            json.writeStringField("name", check.name());
-            json.writeBooleanField("holds", !check.isBroken());
-            if (check.failure().isPresent()) {
-                json.writeStringField("failure", check.failure().get());
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
     }
 
     /** Contributes this command. */

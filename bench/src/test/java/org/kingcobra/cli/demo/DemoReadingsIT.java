@@ -31,8 +31,8 @@ class DemoReadingsIT {
         Path file = write(lines);
         CommandRun run = demo("--seed", "2", "--readings", file.toString(), "--half-width", "1");
         assertEquals(ExitCode.OK, run.status(), run.err());
-        assertTrue(run.lines().contains("sensors   7 of them sign 6 rounds of measured readings"), run.out());
-        assertTrue(run.out().contains("fusion    round r6 FUSED "), run.out());
+        assertTrue(run.out().contains(" 7 sensors, "), run.out());
+        assertTrue(run.out().contains("Round r6 of the measured readings fuses to "), run.out());
         assertTrue(run.lines().stream().noneMatch(line -> line.startsWith("FAIL ")), run.out());
         assertEquals(
                 run.out(),
@@ -48,7 +48,7 @@ class DemoReadingsIT {
         CommandRun run = demo("--readings", file.toString(), "--half-width", "1");
         assertEquals(ExitCode.FOUND_WRONG, run.status());
         assertTrue(run.err().startsWith(file + ":21: expected "), run.err());
-        assertTrue(run.lines().contains("PASS every-liar-caught"), run.out());
+        assertTrue(run.lines().contains("PASS every-offender-caught"), run.out());
     }
 
     @Test
@@ -112,7 +112,7 @@ class DemoReadingsIT {
     }
 
     private static CommandRun demo(String... options) {
-        List<String> arguments = new ArrayList<>(List.of("demo"));
+        List<String> arguments = new ArrayList<>(List.of("demo", "--local"));
         arguments.addAll(List.of(options));
         return CommandRun.of(arguments.toArray(String[]::new));
     }

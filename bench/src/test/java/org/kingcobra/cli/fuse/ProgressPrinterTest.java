@@ -29,6 +29,20 @@ class ProgressPrinterTest {
     private Path folder;
 
     @Test
+    void aBarRedrawsItselfAndIsErasedAtTheEndButOnlyOnATerminal() {
+        for (boolean isTerminal : new boolean[] {true, false}) {
+            StringWriter screen = new StringWriter();
+            AtomicLong clock = new AtomicLong();
+            ProgressPrinter printer =
+                    new ProgressPrinter(new PrintWriter(screen), isTerminal, () -> clock.getAndAdd(3_000_000_000L));
+            printer.bar("round", 1, 4);
+            printer.bar("round", 4, 4);
+            String bar = "[" + "#".repeat(10) + "-".repeat(30) + "] round 1 of 4";
+            assertEquals(isTerminal ? bar + "\r" + " ".repeat(bar.length()) + "\r" : "", screen.toString());
+        }
+    }
+
+    @Test
     void shortWorkIsSilent() {
         ProgressPrinter progress = progress(true, 0);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(2) - 1);

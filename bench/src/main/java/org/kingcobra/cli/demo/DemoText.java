@@ -1,0 +1,108 @@
+package org.kingcobra.cli.demo;
+
+import com.google.common.base.Splitter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.demo.Cast;
+import org.kingcobra.demo.Chapter;
+import org.kingcobra.demo.CloudReport;
+import org.kingcobra.demo.InvariantCheck;
+import org.kingcobra.demo.Scorecard;
+
+/** The demo's report for people. A file of readings names its sensors and rounds, so each line is escaped. */
+final class DemoText {
+    private static final int COLUMNS = 116;
+    private static final String INDENT = "   ";
+    private static final String ROW = "%-20s %-6s %9s %7s %10s %7s   %s";
+
+    private DemoText() {}
+
+    static String of(Cast cast, CloudReport report) {
+        List<String> lines = new ArrayList<>(List.of("seed " + cast.seed(), "engine " + report.engine()));
+        lines.addAll(wrapped("", report.setting()));
+        int number = 0;
+        for (Chapter chapter : report.story()) {
+            lines.add("");
+            lines.add(++number + ". " + chapter.title());
+            chapter.lines().forEach(line -> lines.addAll(wrapped(INDENT, line)));
+        }
+        lines.add("");
+        lines.add(String.format(
+                Locale.ROOT,
+                ROW,
+                "offence",
+                "ground",
+                "offenders",
+                "caught",
+                "precision",
+                "recall",
+                "delay in rounds"));
+        report.score().offences().forEach(row -> lines.add(row(row)));
+        lines.add(errors(cast, report.score()));
+        lines.add("");
+        for (InvariantCheck check : report.invariants()) {
+            lines.add(check.failure()
+                    .map(how -> "FAIL " + check.name() + ": " + SafeText.line(how))
+                    .orElse("PASS " + check.name()));
+        }
+        return String.join("\n", lines) + "\n";
+    }
+
+    private static String row(Scorecard.Row row) {
+        return String.format(
+                Locale.ROOT,
+                ROW,
+                row.name(),
+                ground(row),
+                row.offenders(),
+                row.caught(),
+                percent(row.precision()),
+                percent(row.recall()),
+                delay(row));
+    }
+
+    static String ground(Scorecard.Row row) {
+        return row.isProvable() ? "proof" : "alarm";
+    }
+
+    static String percent(OptionalDouble share) {
+        return share.isPresent() ? (int) Math.floor(100 * share.getAsDouble() + 1e-9) + " %" : "-";
+    }
+
+    static String delay(Scorecard.Row row) {
+        if (row.caught() == 0) {
+            return "-";
+        }
+        int median = row.medianDelayRounds().orElseThrow();
+        int longest = row.longestDelayRounds().orElseThrow();
+        return median == longest ? Integer.toString(median) : "median " + median + ", longest " + longest;
+    }
+
+    static String errors(Cast cast, Scorecard score) {
+        return String.format(
+                Locale.ROOT,
+                "After round %d: %d false proofs, and %d false alarms in %,d honest observations (bound: %.5f).",
+                cast.rounds(),
+                score.falseProofs(),
+                score.falseAlarms(),
+                score.honestObservations(),
+                score.falseAlarmBound());
+    }
+
+    private static List<String> wrapped(String indent, String text) {
+        List<String> lines = new ArrayList<>();
+        StringBuilder line = new StringBuilder();
+        for (String word : Splitter.onPattern(" (?!%)").split(text)) {
+            if (!line.isEmpty() && indent.length() + line.length() + word.length() >= COLUMNS) {
+                lines.add(indent + line);
+                line.setLength(0);
+            }
+            line.append(line.isEmpty() ? "" : " ").append(SafeText.line(word));
+        }
+        lines.add(indent + line);
+        return lines;
+    }
+}

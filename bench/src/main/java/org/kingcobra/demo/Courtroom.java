@@ -1,0 +1,84 @@
+package org.kingcobra.demo;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.client.Arbiter;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.court.client.Judge;
+import org.kingcobra.court.client.Litigant;
+
+/** Runs the library's own programs of arbiters and parties. The demo adds only the arbiters' judgement. */
+final class Courtroom {
+    /** A seller that is no cheat gives the price of a defect back. */
+    private static final Litigant.Policy CONCEDES_DEFECTS = new Litigant.Policy() {
+        @Override
+        public boolean concedes(CourtCase open) {
+            return open.matter().reply().isPresent() && Squares.isClaimTrue(open.matter());
+        }
+    };
+
+    private final Cast cast;
+    private final CourtReader reader;
+    private final Map<String, Litigant> litigants = new TreeMap<>();
+    private final Map<ClientId, Supplier<CompletableFuture<Integer>>> programs = new TreeMap<>();
+
+    Courtroom(Cast cast, Company company) {
+        this.cast = cast;
+        reader = new CourtReader(company.client(Company.AUTHORITY));
+        for (String name : cast.arbiters()) {
+            programs.put(
+                    company.id(name), new Arbiter(company.client(name), company.identity(name), judge(name))::step);
+        }
+        for (List<String> role : List.of(cast.buyers(), cast.sellers())) {
+            for (String name : role) {
+                Litigant litigant = new Litigant(
+                        company.client(name),
+                        company.identity(name),
+                        cast.conduct(name) == Conduct.CHEAT ? Litigant.Policy.DEFAULT : CONCEDES_DEFECTS);
+                litigants.put(name, litigant);
+                programs.put(company.id(name), litigant::step);
+            }
+        }
+    }
+
+    private Judge judge(String name) {
+        return matter -> Squares.isClaimTrue(matter) == isWrong(name, matter) ? Vote.REJECT : Vote.UPHOLD;
+    }
+
+    private boolean isWrong(String arbiter, Matter matter) {
+        return cast.conduct(arbiter) == Conduct.FALSE_VOTER
+                || cast.happens(
+                        cast.rates().misjudging(),
+                        arbiter + " misjudges " + matter.request().toStringUtf8());
+    }
+
+    Litigant litigant(String name) {
+        return Objects.requireNonNull(litigants.get(name), name);
+    }
+
+    /** Lets all programs take their turns until each case has its verdict. */
+    void sit() {
+        for (List<ClientId> awaited = awaited(); !awaited.isEmpty(); awaited = awaited()) {
+            List<Integer> taken = Company.together(
+                    awaited, key -> Objects.requireNonNull(programs.get(key)).get());
+            checkState(taken.stream().anyMatch(turns -> turns > 0), "the court waits in vain for %s", awaited);
+        }
+    }
+
+    private List<ClientId> awaited() {
+        return reader.openCases(Integer.MAX_VALUE).stream()
+                .flatMap(open -> open.awaited().stream())
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,198 @@
+package org.kingcobra.demo;
+
+import static org.kingcobra.demo.Chapter.line;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Panel;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.court.client.CourtReader;
+
+/** Tells of the first member of each conduct. The cast gives the deed, and the group's record gives all that followed. */
+final class Narrator {
+    private final Cast cast;
+    private final Company company;
+    private final MarketAct market;
+    private final List<Verdict> convictions;
+    private final List<Verdict> decisions;
+    private final CloudView view;
+
+    Narrator(Cast cast, Company company, MarketAct market, List<Verdict> convictions, CloudView view) {
+        this.cast = cast;
+        this.company = company;
+        this.market = market;
+        this.convictions = convictions;
+        this.decisions = market.decisions();
+        this.view = view;
+    }
+
+    /** @param fused the sensors' last round, as a sentence */
+    List<Chapter> chapters(String fused) {
+        return Stream.of(
+                        first(Conduct.DOUBLE_SPENDER, this::doubleSpend),
+                        first(Conduct.CHEAT, this::cheat),
+                        first(Conduct.DENIER, this::denial),
+                        first(Conduct.BIASED, sensor -> bias(sensor, fused)),
+                        first(Conduct.EQUIVOCATOR, this::equivocation),
+                        first(Conduct.RIVAL, this::rival),
+                        first(Conduct.FALSE_VOTER, this::falseVotes),
+                        first(Conduct.OUTAGE, this::outage).filter(chapter -> cast.rounds() > 1))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<Chapter> first(Conduct conduct, Function<String, Chapter> telling) {
+        return cast.with(conduct).stream().findFirst().map(telling);
+    }
+
+    private Chapter doubleSpend(String spender) {
+        String victim = cast.victim(spender);
+        return convicted(
+                "A buyer spends a coin twice",
+                spender,
+                line(
+                        "%s pays %s with a slip for %d, but first moves all its money away.",
+                        spender, victim, MoneyAct.SLIP));
+    }
+
+    private Chapter cheat(String seller) {
+        List<String> deed = new ArrayList<>();
+        deed.add(line(
+                "%s delivers wrong goods in %s of its trades, and contests each dispute.",
+                seller, cast.isStory() ? "all" : cast.rates().cheating() / 10 + " %"));
+        against(seller, decisions).limit(1).map(Verdict::explanation).forEach(deed::add);
+        return convicted("A seller cheats", seller, deed.toArray(String[]::new));
+    }
+
+    private Chapter denial(String seller) {
+        String buyer = cast.victim(seller);
+        String deed = line(
+                "%s and %s serve everybody but %s, who disputes each expired order.",
+                seller, cast.with(Conduct.DENIER).get(1), buyer);
+        Chapter alarm = convicted("Two sellers collude to deny one buyer", seller, deed);
+        SortedSet<ClientId> ring = CourtReader.obstructions(convictions).get(company.id(buyer));
+        if (ring == null) {
+            return alarm;
+        }
+        List<String> lines = new ArrayList<>(alarm.lines());
+        lines.add(line(
+                "The record lists %s together, for the same buyer.",
+                String.join(" and ", ring.stream().map(company::name).sorted().toList())));
+        return new Chapter(alarm.title(), lines);
+    }
+
+    private Chapter bias(String sensor, String fused) {
+        return convicted("A sensor is faulty", sensor, line("%s reads too high. %s", sensor, fused));
+    }
+
+    private Chapter equivocation(String sensor) {
+        return convicted(
+                "A sensor equivocates",
+                sensor,
+                line("%s signs one reading for %s, and sends another to the group.", sensor, cast.victim(sensor)));
+    }
+
+    /** The deed, and the verdict with its evidence. */
+    private Chapter convicted(String title, String member, String... deed) {
+        List<String> lines = new ArrayList<>(List.of(deed));
+        lines.add(against(member, convictions)
+                .findFirst()
+                .map(verdict -> line("%s is suspended in round %d. %s", member, Cloud.roundOf(verdict), named(verdict)))
+                .orElseGet(() -> line("%s is not convicted by round %d.", member, cast.rounds())));
+        return new Chapter(title, lines);
+    }
+
+    private String named(Verdict verdict) {
+        String text = verdict.explanation();
+        return verdict.victim()
+                .map(victim -> text.replace(victim.toString(), company.name(victim)))
+                .orElse(text);
+    }
+
+    private Stream<Verdict> against(String member, List<Verdict> verdicts) {
+        return verdicts.stream().filter(verdict -> verdict.accused().equals(company.id(member)));
+    }
+
+    private Chapter rival(String rival) {
+        String seller = cast.victim(rival);
+        List<Verdict> own = decisions.stream()
+                .filter(verdict -> verdict.victim().equals(Optional.of(company.id(rival))))
+                .toList();
+        long won = own.stream()
+                .filter(verdict -> verdict.outcome().orElseThrow().isForClaimant())
+                .count();
+        return Chapter.of(
+                "A rival disputes everything",
+                line("%s disputes all of its %d trades with the honest %s.", rival, own.size(), seller),
+                line(
+                        "It wins %d of them, and ends %d poorer. %s",
+                        won, view.rivalLosses().getOrDefault(rival, 0L), standing(record(seller))));
+    }
+
+    private Chapter falseVotes(String arbiter) {
+        CloudReport.Cases cases = cases();
+        return Chapter.of(
+                "An arbiter is corrupt",
+                line("%s casts all of its %d votes against the truth.", arbiter, votes(List.of(arbiter))),
+                line(
+                        "The court punishes no vote, but outvotes it: %d of %d cases end wrongly.",
+                        cases.wrong(), cases.decided()));
+    }
+
+    private Chapter outage(String seller) {
+        MemberRecord record = record(seller);
+        List<String> honest = cast.with(Conduct.HONEST, cast.sellers());
+        return Chapter.of(
+                "An outage is no offence",
+                line(
+                        "%s is down, and %d orders expire. The court admits no claim of denial, because it served nobody.",
+                        seller, market.refusedDisputes(seller)),
+                line(
+                        "Its quality of service is %.2f, against %.2f without an outage. %s",
+                        qos(record), qos(record(honest.get(honest.size() - 1))), standing(record)));
+    }
+
+    private static double qos(MemberRecord record) {
+        return record.availability().qosMillionths() / 1e6;
+    }
+
+    private static String standing(MemberRecord record) {
+        return record.name() + (record.standing() == Standing.GOOD ? " stays in good standing." : " may not sell.");
+    }
+
+    private MemberRecord record(String member) {
+        return company.client(Company.AUTHORITY).call(new LookUpMember(company.id(member)));
+    }
+
+    CloudReport.Cases cases() {
+        List<String> corrupt = cast.with(Conduct.FALSE_VOTER);
+        return new CloudReport.Cases(
+                decisions.size(),
+                (int) decisions.stream()
+                        .filter(verdict -> panels(verdict).size() > 1)
+                        .count(),
+                (int) decisions.stream().filter(MarketAct::isWrong).count(),
+                corrupt.size(),
+                votes(corrupt));
+    }
+
+    private int votes(List<String> arbiters) {
+        return (int) decisions.stream()
+                .flatMap(verdict -> panels(verdict).stream())
+                .flatMap(panel -> panel.ballots().stream())
+                .filter(ballot -> arbiters.contains(company.name(ballot.arbiter())))
+                .count();
+    }
+
+    private static List<Panel> panels(Verdict decision) {
+        return ((Verdict.Decision) decision.ground()).panels();
+    }
+}

@@ -1,0 +1,125 @@
+package org.kingcobra.demo;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The comparison of the group's convictions with the cast.
+ *
+ * @param offences those with an offender or a conviction
+ * @param honestObservations how often a test has observed a member that does not commit the test's offence
+ */
+public record Scorecard(List<Row> offences, long honestObservations) {
+    /** The offence of a replica. */
+    static final String FALSE_REPLIES = "false replies";
+
+    /** All tests of the demo raise an alarm at this much evidence. */
+    private static final int THRESHOLD_BITS = 20;
+
+    /** One conviction, and the round in which it came. */
+    record Finding(String accused, String offence, int round) {}
+
+    /**
+     * One offence.
+     *
+     * @param isProvable whether a proof convicts of it. Otherwise a sequential test does
+     * @param delayRounds for each caught offender, the round of its conviction. All offenders begin in round 1
+     * @param missed the offenders that are not convicted of it
+     * @param wronged the others that are convicted of it
+     */
+    public record Row(
+            String name, boolean isProvable, List<Integer> delayRounds, List<String> missed, List<String> wronged) {
+        public int offenders() {
+            return caught() + missed.size();
+        }
+
+        public int caught() {
+            return delayRounds.size();
+        }
+
+        /** The share of the convicted that are offenders; empty if nobody is convicted. */
+        public OptionalDouble precision() {
+            return share(caught() + wronged.size());
+        }
+
+        /** The share of the offenders that are convicted; empty without offenders. */
+        public OptionalDouble recall() {
+            return share(offenders());
+        }
+
+        private OptionalDouble share(int whole) {
+            return whole == 0 ? OptionalDouble.empty() : OptionalDouble.of((double) caught() / whole);
+        }
+
+        /** The lower median. */
+        public OptionalInt medianDelayRounds() {
+            return delays().sorted().skip(Math.max(0, caught() - 1) / 2).findFirst();
+        }
+
+        public OptionalInt longestDelayRounds() {
+            return delays().max();
+        }
+
+        private IntStream delays() {
+            return delayRounds.stream().mapToInt(Integer::intValue);
+        }
+    }
+
+    /** @param tamperedReplica its name, if the demo has tampered with one */
+    static Scorecard of(Cast cast, Optional<String> tamperedReplica, List<Finding> findings, long honestObservations) {
+        List<Row> rows = new ArrayList<>();
+        rows.add(row(
+                FALSE_REPLIES, /* isProvable= */ true, tamperedReplica.stream().toList(), findings));
+        for (Conduct conduct : Conduct.values()) {
+            conduct.offence()
+                    .ifPresent(offence -> rows.add(row(offence, conduct.isProvable(), cast.with(conduct), findings)));
+        }
+        rows.removeIf(row -> row.offenders() == 0 && row.wronged.isEmpty());
+        return new Scorecard(List.copyOf(rows), honestObservations);
+    }
+
+    private static Row row(String offence, boolean isProvable, List<String> offenders, List<Finding> findings) {
+        List<Finding> own =
+                findings.stream().filter(found -> found.offence.equals(offence)).toList();
+        List<Integer> delays = new ArrayList<>();
+        List<String> missed = new ArrayList<>();
+        for (String offender : offenders) {
+            own.stream()
+                    .filter(found -> found.accused.equals(offender))
+                    .mapToInt(Finding::round)
+                    .min()
+                    .ifPresentOrElse(delays::add, () -> missed.add(offender));
+        }
+        List<String> wronged = own.stream()
+                .map(Finding::accused)
+                .filter(accused -> !offenders.contains(accused))
+                .distinct()
+                .sorted()
+                .toList();
+        return new Row(offence, isProvable, List.copyOf(delays), List.copyOf(missed), wronged);
+    }
+
+    /** Convictions by proof of somebody who has not committed the offence. */
+    public int falseProofs() {
+        return wronged(offences.stream().filter(Row::isProvable));
+    }
+
+    /** Convictions by a test of somebody who has not committed the offence. */
+    public int falseAlarms() {
+        return wronged(offences.stream().filter(row -> !row.isProvable));
+    }
+
+    private static int wronged(Stream<Row> rows) {
+        return rows.mapToInt(row -> row.wronged.size()).sum();
+    }
+
+    /** The stated bound on the expected number of false alarms. It also bounds the chance that there is any. */
+    public double falseAlarmBound() {
+        return Math.scalb((double) honestObservations, -THRESHOLD_BITS);
+    }
+}

@@ -1,0 +1,92 @@
+package org.kingcobra.demo;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Ledger;
+
+/**
+ * Where the services run: on an embedded group, or in the calling thread. Time stands still until the demo moves it.
+ *
+ * @param group empty in the calling thread
+ * @param clock sets the agreed time
+ * @param audit lists all that is wrong in the ledger's books
+ */
+record Venue(
+        Optional<ReplicaGroup> group,
+        Function<Identity, Client> clients,
+        LongConsumer clock,
+        Supplier<List<String>> audit) {
+    /** 2026-01-01T00:00:00Z. Any moment will do that is the same in every run. */
+    private static final long START_MICROS = 1_767_225_600_000_000L;
+
+    /** Two minutes of real time. */
+    private static final int PAUSES_MAX = 6_000;
+
+    private static final int PAUSE_MILLIS = 20;
+
+    static Venue onGroup(GroupOptions options, Mount... mounts) {
+        AtomicLong micros = new AtomicLong(START_MICROS);
+        ReplicaGroup group = Replicas.embedded(Cast.REPLICAS, options.withManualClock(micros::get), mounts);
+        return new Venue(
+                Optional.of(group),
+                group::client,
+                now -> {
+                    micros.set(now);
+                    group.tellTime();
+                },
+                () -> group.look(0, Ledger.class, Ledger::audit));
+    }
+
+    static Venue inThisThread(Mount... mounts) {
+        ServiceHarness harness = ServiceHarness.with(mounts);
+        harness.advanceTo(START_MICROS);
+        return new Venue(
+                Optional.empty(),
+                harness::client,
+                harness::advanceTo,
+                () -> harness.service(Ledger.class).audit());
+    }
+
+    /** The agreed time at this distance from the start, in microseconds since the epoch. */
+    static long epochMicros(Duration sinceStart) {
+        return START_MICROS + TimeUnit.MICROSECONDS.convert(sinceStart);
+    }
+
+    static Duration sinceStart(Instant time) {
+        return Duration.ofMillis(time.toEpochMilli() - START_MICROS / 1_000);
+    }
+
+    /** Lets the group agree on a later time, which fires the timers that fall due. */
+    void advanceTo(Duration sinceStart) {
+        clock.accept(epochMicros(sinceStart));
+    }
+
+    /** Waits in real time for something that replicas do by themselves. It returns whether that has happened. */
+    static boolean await(BooleanSupplier condition) {
+        for (int pause = 0; pause < PAUSES_MAX; pause++) {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return false;
+    }
+}

@@ -1,0 +1,56 @@
+package org.kingcobra.cli.demo;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+
+class DemoCommandIT {
+    private static CommandRun demo(String options) {
+        return CommandRun.of(("demo " + options).split(" ", -1));
+    }
+
+    /** Three rounds are too few for any test, which is no failure. */
+    @Test
+    void jsonCountsOffendersAndThoseCaught() {
+        CommandRun run = demo("--members 32 --corrupt 0.25 --rounds 3 --local --json");
+        assertEquals(ExitCode.OK, run.status(), run.out() + run.err());
+        String json = run.out().replace('"', '\'');
+        assertTrue(json.contains("'members':32,'corrupt':7,'rounds':3,'falseProofs':0,'falseAlarms':0,"), json);
+        assertTrue(
+                json.contains("{'name':'double spend','ground':'proof','offenders':1,'caught':1,"
+                        + "'precision':1.0,'recall':1.0,'medianDelayRounds':1,"),
+                json);
+        assertTrue(
+                json.contains("{'name':'poor goods','ground':'alarm','offenders':2,'caught':0,"
+                        + "'precision':null,'recall':0.0,'medianDelayRounds':null,"),
+                json);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, 0", "16, 0.333", "40, 0.333"})
+    void theSmallestCloudsAndTheExtremeSharesArePlayed(int members, String share) {
+        CommandRun run = demo("--local --rounds 2 --members " + members + " --corrupt " + share);
+        assertEquals(ExitCode.OK, run.status(), run.out() + run.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--members 15, expected --members of 16 to 2048",
+        "--corrupt 0.34, expected --corrupt of 0 to 0.333",
+        "--corrupt NaN, expected --corrupt of 0 to 0.333",
+        "--rounds 0, expected --rounds of 1 to 700",
+        "--local --engine smart, expected --local or --engine",
+        "--rounds 9 --readings none.csv, expected --readings without"
+    })
+    void wrongUsageIsRefusedBeforeAnythingStarts(String options, String message) {
+        CommandRun run = demo(options);
+        assertEquals(ExitCode.USAGE, run.status());
+        assertEquals("", run.out());
+        assertTrue(run.err().startsWith("kingcobra: " + message), run.err());
+    }
+}
