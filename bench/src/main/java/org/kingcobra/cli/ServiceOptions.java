@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
@@ -43,6 +44,7 @@ public final class ServiceOptions {
             paramLabel = "CLASS",
             description =
                     "a typed service, whose constructor takes a Definition; it runs beside the standard services. "
+                            + "NAME=CLASS mounts it under that name. "
                             + "A StateMachine or a Supplier<List<Mount>> runs instead of them. May be repeated")
     private List<String> classes = new ArrayList<>();
 
@@ -88,9 +90,14 @@ public final class ServiceOptions {
         }
         ClassLoader loader = loader(classPath);
         Thread.currentThread().setContextClassLoader(loader); // A replica's threads inherit it, for ServiceLoader.
-        for (String name : classes) {
+        for (String given : classes) {
+            int equals = given.indexOf('=');
+            String name = given.substring(equals + 1);
             try {
-                add(find(name, loader), genesis);
+                add(
+                        find(name, loader),
+                        equals < 0 ? Optional.empty() : Optional.of(given.substring(0, equals)),
+                        genesis);
             } catch (ClassNotFoundException | NoClassDefFoundError e) {
                 throw new UsageException(SafeText.line(
                         "cannot load " + name + ": name its jars or folders with --class-path (" + e + ")"));
@@ -116,7 +123,7 @@ public final class ServiceOptions {
         }
     }
 
-    private void add(Class<?> type, Optional<Genesis> genesis) {
+    private void add(Class<?> type, Optional<String> name, Optional<Genesis> genesis) {
         Optional<Constructor<?>> definer = Arrays.stream(type.getDeclaredConstructors())
                 .filter(each ->
                         List.of(each.getParameterTypes()).equals(List.of(Definition.class)) && each.trySetAccessible())
@@ -126,8 +133,10 @@ public final class ServiceOptions {
                         && Modifier.isStatic(each.getModifiers())
                         && List.of(each.getParameterTypes()).equals(List.of(Genesis.class)))
                 .findFirst();
+        checkArgument(name.isEmpty() || definer.isPresent(), "expected NAME=CLASS for a typed service only");
         if (definer.isPresent()) {
-            typed.add(Services.mount(service -> call(() -> definer.get().newInstance(service))));
+            Function<Definition, ?> define = service -> call(() -> definer.get().newInstance(service));
+            typed.add(name.isPresent() ? Services.mount(name.get(), define) : Services.mount(define));
         } else if (StateMachine.class.isAssignableFrom(type)) {
             var unused = instance(type);
             others.add(Mount.of(() -> (StateMachine) instance(type)));

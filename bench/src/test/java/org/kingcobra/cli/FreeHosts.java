@@ -13,9 +13,13 @@ public final class FreeHosts {
 
     /** As the option {@code --hosts} takes them. */
     public static String four() throws IOException {
+        return of(4);
+    }
+
+    public static String of(int count) throws IOException {
         List<String> hosts = new ArrayList<>();
         try (Closer held = Closer.create()) {
-            while (hosts.size() < 4) {
+            while (hosts.size() < count) {
                 hosts.add("localhost:"
                         + held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
                                 .getLocalPort());

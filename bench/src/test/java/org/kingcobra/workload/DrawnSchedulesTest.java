@@ -109,6 +109,7 @@ class DrawnSchedulesTest {
         assertEquals(EnumSet.allOf(Behaviour.class), behaviours);
         Marks reconfigured = reconfigure(schedules);
         Marks upgraded = upgrade(schedules);
+        reached.reach(Mark.STANDBY_TOOK_OVER, takeOvers(schedules));
         for (Mark mark : Mark.values()) {
             Marks special = BY_AUTHORITY.contains(mark) ? reconfigured : upgraded;
             boolean isSpecial = BY_AUTHORITY.contains(mark) || BY_UPGRADE.contains(mark);
@@ -138,6 +139,18 @@ class DrawnSchedulesTest {
             report.marks().counts().keySet().forEach(reached::reach);
         }
         return reached;
+    }
+
+    /** Groups of four with a standby. At least eight schedules run, and more until a standby has taken over. */
+    private static long takeOvers(int schedules) {
+        long takeOvers = 0;
+        for (long seed = 0; seed < 8 || (seed < schedules && takeOvers == 0); seed++) {
+            Scenario drawn = Simulation.generate(seed, 5, "counter");
+            SimReport report = Simulation.run(drawn.with(drawn.deployment().withStandbys(1)));
+            assertEquals(List.of(), report.violations(), report.scenario()::toString);
+            takeOvers += report.marks().count(Mark.STANDBY_TOOK_OVER);
+        }
+        return takeOvers;
     }
 
     /** Replicas run mixed versions of their services. At least 20 schedules run, and more until every mark is reached. */

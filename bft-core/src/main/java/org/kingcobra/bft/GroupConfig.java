@@ -82,6 +82,11 @@ public record GroupConfig(
             return Replicas.network().rules(heapBytes);
         }
 
+        /** The rules for replicas with a heap of at least 2 GiB. */
+        public static Rules usual() {
+            return forHeap(2L << 30);
+        }
+
         /** Replaces the second half of a genesis nonce by a digest of these rules. So the group id covers them. */
         public ByteString commitIn(ByteString nonce) {
             Digest digest = Digest.hasher()
@@ -132,7 +137,7 @@ public record GroupConfig(
 
     /** As {@link #create(Path, List, Rules)}, for replicas with a heap of at least 2 GiB. */
     public static GroupConfig create(Path folder, List<Address> replicas) {
-        return create(folder, replicas, Rules.forHeap(2L << 30));
+        return create(folder, replicas, Rules.usual());
     }
 
     /**
@@ -141,7 +146,12 @@ public record GroupConfig(
      * @throws GroupStartException if the folder holds a group already, or cannot be written
      */
     public static GroupConfig create(Path folder, List<Address> replicas, Rules rules) {
-        return Replicas.network().create(folder, replicas, rules);
+        return create(folder, replicas, List.of(), rules);
+    }
+
+    /** As {@link #create(Path, List, Rules)}, with standbys. Their ids follow those of the replicas. */
+    public static GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, Rules rules) {
+        return Replicas.network().create(folder, replicas, standbys, rules);
     }
 
     /** Reads a {@code group.yaml}. A {@link GroupStartException} says what is missing, unknown or damaged. */

@@ -19,9 +19,10 @@ import org.kingcobra.bft.model.Identity;
  * @param clockPeriodMillis how often replicas report their clocks while there is work; 0 for never, only on request
  * @param client what its clients do
  * @param nonce of the genesis; empty draws one
- * @param replicas their identities by seat; empty generates them
+ * @param replicas their identities by seat, followed by those of the standbys; empty generates them
  * @param folder where replicas keep their files; empty keeps everything in memory
  * @param authority who may reconfigure the group; empty for nobody
+ * @param standbys how many further replicas follow the group, to replace convicted ones
  */
 public record GroupOptions(
         Optional<String> engine,
@@ -32,7 +33,8 @@ public record GroupOptions(
         Optional<ByteString> nonce,
         List<Identity> replicas,
         Optional<Folder> folder,
-        Optional<ClientId> authority) {
+        Optional<ClientId> authority,
+        int standbys) {
 
     public static final GroupOptions DEFAULT = new GroupOptions(
             Optional.empty(),
@@ -43,7 +45,8 @@ public record GroupOptions(
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            0);
 
     /**
      * A group's folder. It holds the nonce, the replicas' private keys, readable by their owner alone, and a folder a replica.
@@ -58,6 +61,7 @@ public record GroupOptions(
 
     public GroupOptions {
         checkArgument(clockPeriodMillis >= 0, "expected a clock period of at least 0 ms, got %s", clockPeriodMillis);
+        checkArgument(standbys >= 0, "expected at least 0 standbys, got %s", standbys);
         replicas = List.copyOf(replicas);
     }
 
@@ -71,33 +75,58 @@ public record GroupOptions(
 
     public GroupOptions withFolder(Path path, Durability durability) {
         Optional<Folder> in = Optional.of(new Folder(path, durability));
-        return new GroupOptions(engine, settings, clock, clockPeriodMillis, client, nonce, replicas, in, authority);
+        return new GroupOptions(
+                engine, settings, clock, clockPeriodMillis, client, nonce, replicas, in, authority, standbys);
     }
 
     /** A client with this key may change replicas and clients. The group must live in memory, on the default engine. */
     public GroupOptions withAuthority(ClientId key) {
         return new GroupOptions(
-                engine, settings, clock, clockPeriodMillis, client, nonce, replicas, folder, Optional.of(key));
+                engine,
+                settings,
+                clock,
+                clockPeriodMillis,
+                client,
+                nonce,
+                replicas,
+                folder,
+                Optional.of(key),
+                standbys);
+    }
+
+    /** So many standbys run beside the n replicas, with the ids from n on. The group needs {@link #withAuthority an authority}. */
+    public GroupOptions withStandbys(int count) {
+        return new GroupOptions(
+                engine, settings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority, count);
     }
 
     public GroupOptions withEngine(String name) {
         return new GroupOptions(
-                Optional.of(name), settings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority);
+                Optional.of(name),
+                settings,
+                clock,
+                clockPeriodMillis,
+                client,
+                nonce,
+                replicas,
+                folder,
+                authority,
+                standbys);
     }
 
     public GroupOptions withSettings(EngineSettings newSettings) {
         return new GroupOptions(
-                engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority);
+                engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority, standbys);
     }
 
     /** Replicas read this clock, and report it only when {@link org.kingcobra.bft.ReplicaGroup#tellTime()} asks. */
     public GroupOptions withManualClock(LongSupplier newClock) {
-        return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder, authority);
+        return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder, authority, standbys);
     }
 
     public GroupOptions withClient(ClientOptions newClient) {
         return new GroupOptions(
-                engine, settings, clock, clockPeriodMillis, newClient, nonce, replicas, folder, authority);
+                engine, settings, clock, clockPeriodMillis, newClient, nonce, replicas, folder, authority, standbys);
     }
 
     /** The same group again: equal nonces and keys give equal genesis and equal signatures. */
@@ -111,7 +140,8 @@ public record GroupOptions(
                 Optional.of(newNonce),
                 newReplicas,
                 folder,
-                authority);
+                authority,
+                standbys);
     }
 
     /**

@@ -20,7 +20,8 @@ public record GroupStatus(List<SeatStatus> replicas) {
     /**
      * One seat.
      *
-     * @param votes whether the seat counts towards quorums. A newly added seat does not
+     * @param votes whether the seat counts towards quorums. A newly added seat does not, nor does a standby
+     * @param isStandby whether it waits to replace a convicted voter
      * @param health as its {@code /readyz} answers, unless the reports of the others show that it lags, is split from them or
      *     is in another history; empty if it is down
      * @param report empty if it is down
@@ -31,6 +32,7 @@ public record GroupStatus(List<SeatStatus> replicas) {
             ClientId key,
             String address,
             boolean votes,
+            boolean isStandby,
             Optional<ReplicaMetrics.Health> health,
             Optional<SelfReport> report,
             String problem) {

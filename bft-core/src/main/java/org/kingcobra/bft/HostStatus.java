@@ -57,6 +57,9 @@ public enum HostStatus implements Status {
     APPROVAL_RECORDED(30),
     /** The authority's command names another configuration than the newest; the result says which that is. */
     CONFIGURATION_CHANGED(31),
+
+    /** The evidence convicts no replica, or none anew; the result says why. That is no offence of the accuser. */
+    ACCUSATION_REFUSED(35),
     /** A service refused under a name of its own. The result is that name, and perhaps ": " and an explanation. */
     REFUSED(40),
     /** No service in force has a command or query of this name. A new one is unknown until its version is in force. */

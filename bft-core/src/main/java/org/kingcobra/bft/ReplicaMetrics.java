@@ -46,7 +46,7 @@ public interface ReplicaMetrics {
         NOT_VOTING,
         /** It votes, but withholds its clock: the reading is so far ahead of agreed time that the jump needs consent. */
         CLOCK_AHEAD,
-        /** It votes, and executes what the group decides. */
+        /** It votes or stands by, and executes what the group decides. */
         READY;
 
         /** False only where a restart of this process can help. It never depends on the peers. */
@@ -76,8 +76,16 @@ public interface ReplicaMetrics {
         LAG_BATCHES,
         /** Its last clock reading less agreed time. It is negative if agreed time is ahead, and 0 until both exist. */
         CLOCK_OFFSET_SECONDS,
-        /** f, less the voters that are silent, lagging or proved faulty, in this replica's view. It may be negative. */
-        FAULTS_TOLERATED
+        /** f, less the voters that are silent, lagging, convicted or proved faulty, in this replica's view. It may be negative. */
+        FAULTS_TOLERATED,
+        /** All convictions of the group so far, lifted ones included. */
+        CONVICTIONS,
+        /** Voters whose conviction was not lifted. */
+        CONVICTED_VOTERS,
+        /** Standbys that are listed and not convicted, whether or not they run. */
+        STANDBYS,
+        /** How many more convicted voters standbys may replace before the authority must resume that. */
+        REPLACEMENTS_LEFT
     }
 
     /** What this replica holds against a peer. Only the first can convince others. */

@@ -78,7 +78,7 @@ public final class Replicas {
     public interface Networking {
         GroupConfig.Rules rules(long heapBytes);
 
-        GroupConfig create(Path folder, List<Address> replicas, GroupConfig.Rules rules);
+        GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, GroupConfig.Rules rules);
 
         GroupConfig load(Path file);
 

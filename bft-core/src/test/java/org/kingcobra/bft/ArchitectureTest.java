@@ -112,7 +112,7 @@ class ArchitectureTest {
                     Map.entry(ROOT + ".time", "bft schema service state"),
                     Map.entry(ROOT + ".idempotency", "bft schema service state"),
                     Map.entry(ROOT + ".metrics", "bft"),
-                    Map.entry(ROOT + ".verify", "backup bft crypto execution log membership order wire"),
+                    Map.entry(ROOT + ".verify", "backup bft crypto execution log membership order schema wire"),
                     Map.entry(INTERNAL + ".wire", ""),
                     Map.entry(INTERNAL + ".engine", "bft"),
                     Map.entry(INTERNAL + ".order", "crypto membership wire"),

@@ -46,6 +46,10 @@ public enum Mark {
     /** The authority has added all spare seats and removed as many. */
     GREW_AND_SHRANK,
     CONVICTED_REPLICA_REPLACED,
+    /** The replicated record holds a conviction. */
+    REPLICA_CONVICTED,
+    LEADER_SKIPPED,
+    STANDBY_TOOK_OVER,
     REPLACEMENT_WITHDRAWN,
     /** Since f+1 replicas had told their clocks. */
     TIME_AGREED,

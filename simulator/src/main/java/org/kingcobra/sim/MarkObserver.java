@@ -4,8 +4,10 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
@@ -35,6 +37,7 @@ final class MarkObserver implements Observer {
 
     private boolean healed;
     private long highestSynced;
+    private long markedSequence;
     private long stoppedAtMicros = Long.MIN_VALUE / 2;
     private long checkpointAtMicros = Long.MIN_VALUE / 2;
 
@@ -95,6 +98,23 @@ final class MarkObserver implements Observer {
                 .filter(host -> host.agreedTimeMicros() > 0)
                 .isPresent()) {
             group.reach(Mark.TIME_AGREED);
+        }
+        if (batch.sequence() > markedSequence) {
+            markedSequence = batch.sequence();
+            group.replica(seat).host().map(ReplicaHost::faultRecord).ifPresent(this::mark);
+        }
+    }
+
+    private void mark(FaultRecord record) {
+        if (!record.convictions().isEmpty()) {
+            group.reach(Mark.REPLICA_CONVICTED);
+        }
+        if (record.replicas().stream().anyMatch(FaultRecord.Entry::isSkipped)) {
+            group.reach(Mark.LEADER_SKIPPED);
+        }
+        if (record.convictions().stream()
+                .anyMatch(conviction -> conviction.replacedBy().isPresent())) {
+            group.reach(Mark.STANDBY_TOOK_OVER);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
@@ -14,6 +15,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.HostValidation;
+import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
@@ -50,6 +52,7 @@ final class Parties {
     private Membership membership;
     private final CheckedEnvelopes envelopes;
     private final HostRules rules;
+    private final Map<Long, List<Integer>> skipped = new TreeMap<>();
     private final Map<ByteString, Digest> digests = new HashMap<>(); // never iterated
 
     Parties(long seed, SimGroup.Shape shape) {
@@ -66,23 +69,26 @@ final class Parties {
                     .orElseGet(() -> client(name, shape.workload(), random)));
         }
         int spares = shape.deployment().spareSeats();
-        authority = spares == 0 && !shape.workload().isUpgraded()
+        int voters = replicas.size() - spares - shape.deployment().standbys();
+        List<ClientId> ids = replicas.stream().map(Identity::id).toList();
+        authority = !shape.deployment().reconfigures() && !shape.workload().isUpgraded()
                 ? Optional.empty()
                 : Optional.of(keys.identity("authority"));
         replicas.forEach(replica -> replicaKeys.add(replica.id()));
         genesis = new Genesis(
-                Digest.hasher().add(seed).digest().bytes(),
-                replicas.stream()
-                        .limit(replicas.size() - spares)
-                        .map(Identity::id)
-                        .toList(),
-                authority.map(Identity::id));
-        membership = new Membership(genesis.groupId(), 0, genesis.replicas(), keys);
+                        Digest.hasher().add(seed).digest().bytes(), ids.subList(0, voters), authority.map(Identity::id))
+                .withStandbys(ids.subList(voters, ids.size() - spares));
+        membership = genesis.standbys().isEmpty()
+                ? new Membership(genesis.groupId(), 0, genesis.replicas(), keys)
+                : Membership.first(ConfigurationChain.of(genesis), keys);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys));
         rules = new HostRules(
                 shape.settings().window(),
                 shape.settings().checkpointInterval(),
-                clients.size() * shape.pace().instances() + SPARE_PLACES + 2 * spares,
+                clients.size() * shape.pace().instances()
+                        + SPARE_PLACES
+                        + 2 * spares
+                        + shape.deployment().standbys(),
                 REMEMBERED_BYTES_MAX,
                 PAGE_BYTES);
     }
@@ -132,6 +138,15 @@ final class Parties {
         }
         return chain.newest().number() == 0
                 || membership.chain().numbered(chain.newest().number()).equals(Optional.of(chain.newest()));
+    }
+
+    /** Notes which voters a membership skips as leaders. */
+    void learn(MembershipChange ordered) {
+        skipped.putIfAbsent(ordered.id(), ordered.skipped());
+    }
+
+    List<Integer> skipped(long membershipId) {
+        return skipped.getOrDefault(membershipId, List.of());
     }
 
     /** The first one, with all configurations that any replica has reached. */

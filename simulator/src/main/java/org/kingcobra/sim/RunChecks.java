@@ -286,6 +286,11 @@ final class RunChecks implements Observer {
         }
 
         @Override
+        public List<Integer> skipped(long membership) {
+            return group.parties().skipped(membership);
+        }
+
+        @Override
         public SimDisk disk(int seat) {
             return group.disk(seat);
         }

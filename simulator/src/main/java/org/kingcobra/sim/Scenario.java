@@ -44,6 +44,7 @@ public record Scenario(
     private static final String INSTANCES = "+instances";
     private static final String ED25519 = "ED25519";
     private static final String SPARE = "spare";
+    private static final String STANDBYS = "standbys";
     private static final int PART_COUNT = 9;
     private static final int SETTING_COUNT = 8;
     private static final int LOAD_COUNT = 4;
@@ -60,6 +61,14 @@ public record Scenario(
                 "expected fewer spare seats than %s replicas, got %s",
                 replicas,
                 deployment.spareSeats());
+        checkArgument(
+                deployment.standbys() == 0
+                        || (deployment.standbys() > 0
+                                && deployment.standbys() < replicas
+                                && deployment.spareSeats() == 0),
+                "expected fewer standbys than %s replicas, and no spare seats beside them, got %s",
+                replicas,
+                deployment.standbys());
         checkArgument(
                 workload.matches("[a-z0-9-]{1,40}"), "expected a workload of lower case letters, got '%s'", workload);
         checkArgument(
@@ -114,7 +123,7 @@ public record Scenario(
 
     /** The size of the genesis. Its f bounds the faults of the whole run. */
     public GroupSize firstSize() {
-        return new GroupSize(replicas - deployment.spareSeats());
+        return new GroupSize(replicas - deployment.spareSeats() - deployment.standbys());
     }
 
     /** The replay string. */
@@ -135,6 +144,9 @@ public record Scenario(
         }
         if (deployment.spareSeats() > 0) {
             words.add(SPARE + deployment.spareSeats());
+        }
+        if (deployment.standbys() > 0) {
+            words.add(STANDBYS + deployment.standbys());
         }
         if (deployment.signsForReal()) {
             words.add(ED25519);
@@ -227,6 +239,8 @@ public record Scenario(
         for (String word : words) {
             if (word.startsWith(SPARE)) {
                 deployment = deployment.withSpareSeats(number(word.substring(SPARE.length()), "spare seats"));
+            } else if (word.startsWith(STANDBYS)) {
+                deployment = deployment.withStandbys(number(word.substring(STANDBYS.length()), "standbys"));
             } else if (word.startsWith(CLOCK)) {
                 deployment = deployment.withClockMicros(
                         longNumber(word.substring(CLOCK.length()), "how often clocks are told"));
@@ -326,11 +340,17 @@ public record Scenario(
      * @param clockMicros how often each tells its clock while there is work; 0 if never
      * @param signsForReal with the signatures of production, which take a hundred times as long as simulated ones
      * @param spareSeats how many of the last seats are not in the genesis. An authority adds them, and removes as many
+     * @param standbys how many of the last seats are standbys of the genesis
      */
     public record Deployment(
-            Durability durability, long clockMicros, boolean signsForReal, Formats formats, int spareSeats) {
+            Durability durability,
+            long clockMicros,
+            boolean signsForReal,
+            Formats formats,
+            int spareSeats,
+            int standbys) {
         /** As it takes the least to imagine: nothing is forgotten and nobody tells a clock. */
-        public static final Deployment PLAIN = new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0);
+        public static final Deployment PLAIN = new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0, 0);
 
         private static final long CLOCK_LEAST_MICROS = 1_000;
 
@@ -343,23 +363,32 @@ public record Scenario(
         }
 
         public Deployment with(Durability other) {
-            return new Deployment(other, clockMicros, signsForReal, formats, spareSeats);
+            return new Deployment(other, clockMicros, signsForReal, formats, spareSeats, standbys);
         }
 
         public Deployment withClockMicros(long other) {
-            return new Deployment(durability, other, signsForReal, formats, spareSeats);
+            return new Deployment(durability, other, signsForReal, formats, spareSeats, standbys);
         }
 
         public Deployment with(Formats other) {
-            return new Deployment(durability, clockMicros, signsForReal, other, spareSeats);
+            return new Deployment(durability, clockMicros, signsForReal, other, spareSeats, standbys);
         }
 
         public Deployment withSpareSeats(int other) {
-            return new Deployment(durability, clockMicros, signsForReal, formats, other);
+            return new Deployment(durability, clockMicros, signsForReal, formats, other, standbys);
+        }
+
+        public Deployment withStandbys(int other) {
+            return new Deployment(durability, clockMicros, signsForReal, formats, spareSeats, other);
+        }
+
+        /** Whether the group's members may change. */
+        boolean reconfigures() {
+            return spareSeats > 0 || standbys > 0;
         }
 
         public Deployment signingForReal() {
-            return new Deployment(durability, clockMicros, true, formats, spareSeats);
+            return new Deployment(durability, clockMicros, true, formats, spareSeats, standbys);
         }
 
         /** Whether a crash costs a replica its votes. */

@@ -102,8 +102,9 @@ public final class Shrinker {
 
     private void shrinkReplicas() {
         for (int f = 1; f < smallest.firstSize().f(); f++) {
-            if (accepts(smallest.withReplicas(
-                    GroupSize.tolerating(f).n() + smallest.deployment().spareSeats()))) {
+            if (accepts(smallest.withReplicas(GroupSize.tolerating(f).n()
+                    + smallest.replicas()
+                    - smallest.firstSize().n()))) {
                 return;
             }
         }

@@ -164,6 +164,11 @@ final class SimClient {
         public Caller successor(Caller caller, boolean isOnItsWay) {
             return caller;
         }
+
+        @Override
+        public Caller accuser() {
+            return new Caller(new Question(1, false), 0);
+        }
     }
 
     Configuration configuration() {

@@ -21,7 +21,7 @@ final class SimMachines {
     SimMachines(SimGroup group) {
         this.group = group;
         this.hints = new ShellHints(group);
-        off.set(group.parties().genesis().size().n(), group.seats());
+        off.set(group.seats() - group.deployment().spareSeats(), group.seats());
     }
 
     /** Whether the seat's next start runs the newest release of the services. */
@@ -72,7 +72,7 @@ final class SimMachines {
 
     /** Whether a message reaches a replica. Each of two replicas must have the other's key in its table. */
     boolean admits(int from, int seat) {
-        if (group.deployment().spareSeats() == 0) {
+        if (!group.deployment().reconfigures()) {
             return true;
         }
         if (!group.isReplica(from)) {

@@ -160,6 +160,10 @@ final class SimReplica {
         return node.filter(ReplicaNode::takesPart).isPresent();
     }
 
+    boolean isStandingBy() {
+        return node.filter(ReplicaNode::isStandingBy).isPresent();
+    }
+
     /** Whether it has noticed that it forgot its votes, and was given a seat since. */
     boolean isSeatedAnew() {
         return node.filter(running -> running.isLaterIncarnation() && running.takesPart())

@@ -76,6 +76,7 @@ final class SimReplicaIo implements ReplicaIo {
     public void executed(DecidedBatch batch, Execution execution) {
         if (isAlive()) {
             replica.host().ifPresent(host -> group.machines().verify(seat, host.configurations()));
+            replica.host().ifPresent(host -> group.parties().learn(host.newestMembership()));
             group.executed(seat, batch, execution);
             replica.answer(execution);
         }
@@ -130,7 +131,7 @@ final class SimReplicaIo implements ReplicaIo {
                 .sign(operation, operation, List.of(new RequestedOperation(HostCommands.TAG, command)));
         if (isAlive()) {
             group.broadcast(seat, new SimMessage.Request(envelope));
-            if (group.deployment().spareSeats() > 0 || group.isUpgraded()) {
+            if (group.deployment().reconfigures() || group.isUpgraded() || replica.takesPart()) {
                 replica.submitOwn(envelope);
             }
         }

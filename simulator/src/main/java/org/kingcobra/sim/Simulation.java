@@ -90,6 +90,7 @@ public final class Simulation {
                         Scenario.Formats.FORMAT2,
                         Scenario.Formats.FORMAT2,
                         Scenario.Formats.UPGRADE)),
+                0,
                 0);
     }
 
@@ -248,7 +249,7 @@ public final class Simulation {
             if (first.isEmpty()) {
                 first = Optional.of(replica);
             }
-            if (!replica.takesPart()
+            if (!(replica.takesPart() || replica.isStandingBy())
                     || !replica.hasArchive()
                     || replica.executed() < group.highestExecuted()
                     || !replica.chainHead().equals(first.get().chainHead())) {

@@ -10,6 +10,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.model.ClientId;
@@ -44,7 +46,7 @@ final class ProofReport {
         if (proven instanceof Proven.Answered call) {
             CallText text = new CallText(Services.schema(mounts, RecordCodec.NEWEST), names, call);
             kind = "receipt";
-            explain(call, text);
+            call.faultRecord().ifPresentOrElse(record -> explain(call, record), () -> explain(call, text));
             details = json -> write(call, text, json);
         } else {
             List<Proven.Culprit> culprits = ((Proven.Faults) proven).culprits();
@@ -52,6 +54,23 @@ final class ProofReport {
             explain(culprits);
             details = json -> write(culprits, json);
         }
+    }
+
+    private void explain(Proven.Answered call, FaultRecord record) {
+        for (Conviction conviction : record.convictions()) {
+            proves.add(
+                    "The group convicted replica " + conviction.replica() + " (key " + AddressBook.hex(conviction.key())
+                            + ") in batch " + conviction.sequence() + ": it " + conviction.describeOffence() + "."
+                            + conviction
+                                    .lift()
+                                    .map(lift -> " The authority has lifted that: " + SafeText.line(lift.reason()))
+                                    .orElse(""));
+        }
+        proves.add(signed(call.signers()) + " the record of convictions in batch " + call.sequence()
+                + ". That is a quorum.");
+        limits.add("It shows no intent. A bug, or a service that is not deterministic, leaves the same evidence.");
+        limits.add("The authority may have lifted a conviction since.");
+        explainKeys(call.signers());
     }
 
     private void explain(Proven.Answered call, CallText text) {

@@ -1,9 +1,11 @@
 package org.kingcobra.cli.group;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
@@ -15,6 +17,7 @@ import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -30,6 +33,13 @@ final class InitCommand implements Callable<Integer> {
     @Mixin
     private NewGroupOptions target;
 
+    @Option(
+            names = "--standbys",
+            paramLabel = "N",
+            description =
+                    "further replicas, each of which can replace a convicted one; they take the last hosts (default: 0)")
+    private int standbys;
+
     @Override
     public Integer call() throws UsageException {
         GroupConfig config = GroupFileOptions.checked(this::create);
@@ -37,8 +47,8 @@ final class InitCommand implements Callable<Integer> {
         out.print(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME) + "\n");
         config.addresses()
-                .forEach((id, address) -> out.print("replica " + id + " at " + address + " needs that file and "
-                        + config.keyFile("replica-" + id) + "\n"));
+                .forEach((id, address) -> out.print((config.chain().newest().isStandby(id) ? "standby " : "replica ")
+                        + id + " at " + address + " needs that file and " + config.keyFile("replica-" + id) + "\n"));
         out.print("client keys: " + String.join(", ", config.clients().keySet()) + "\n");
         config.passwordWarning(GroupConfig.AUTHORITY)
                 .ifPresent(warning -> spec.commandLine()
@@ -48,9 +58,13 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private GroupConfig create() {
-        GroupConfig made = target.rules()
-                .map(rules -> GroupConfig.create(target.folder, target.addresses(), rules))
-                .orElseGet(() -> GroupConfig.create(target.folder, target.addresses()));
+        List<Address> all = target.addresses(standbys);
+        int voters = all.size() - standbys;
+        GroupConfig made = GroupConfig.create(
+                target.folder,
+                all.subList(0, voters),
+                all.subList(voters, all.size()),
+                target.rules().orElseGet(GroupConfig.Rules::usual));
         Map<String, ClientId> clients = new TreeMap<>(made.clients());
         for (String name : StandardServices.CLIENTS) {
             if (!clients.containsKey(name)) {

@@ -53,17 +53,24 @@ final class NewGroupOptions {
     }
 
     List<Address> addresses() {
+        return addresses(0);
+    }
+
+    /** The addresses of the replicas, followed by those of so many standbys. */
+    List<Address> addresses(int standbys) {
+        checkArgument(
+                standbys >= 0 && standbys < GroupSize.MAX_REPLICAS,
+                "expected 0 to %s standbys, got %s",
+                GroupSize.MAX_REPLICAS - 1,
+                standbys);
         int first = port.orElse(USUAL_PORT);
         if (hosts.isEmpty()) {
-            return IntStream.range(0, new GroupSize(replicas.orElse(USUAL_REPLICAS)).n())
+            return IntStream.range(0, new GroupSize(replicas.orElse(USUAL_REPLICAS)).n() + standbys)
                     .mapToObj(id -> new Address("localhost", first + id))
                     .toList();
         }
-        checkArgument(
-                replicas.orElse(hosts.size()) == hosts.size(),
-                "expected %s hosts, got %s",
-                replicas.orElse(0),
-                hosts.size());
+        int expected = replicas.orElse(Math.max(1, hosts.size() - standbys)) + standbys;
+        checkArgument(expected == hosts.size(), "expected %s hosts, got %s", expected, hosts.size());
         return hosts.stream()
                 .map(host -> Address.parse(host.contains(":") && !host.endsWith("]") ? host : host + ":" + first))
                 .toList();

@@ -110,6 +110,33 @@ final class ReconfigureCommand implements Callable<Integer> {
         return run(authority -> record(authority, authority.add(id, holder, at)));
     }
 
+    @Command(name = "standby", description = "Gives a free seat to a standby, which can replace a convicted voter.")
+    int standby(
+            @Parameters(paramLabel = "ID") int id,
+            @Parameters(paramLabel = "KEY", description = KEY) String key,
+            @Parameters(paramLabel = "HOST:PORT") String address)
+            throws UsageException {
+        ClientId holder = publicKey(key);
+        String at = free(id, address);
+        return run(authority -> record(authority, authority.addStandby(id, holder, at)));
+    }
+
+    @Command(name = "lift", description = "Lifts the conviction of a replica, and records the reason.")
+    int lift(@Parameters(paramLabel = "ID") int id, @Parameters(paramLabel = "REASON") String reason)
+            throws UsageException {
+        return perform(authority -> authority.lift(
+                authority
+                        .configuration()
+                        .key(id)
+                        .orElseThrow(() -> new IllegalArgumentException("the group has no seat " + id)),
+                reason));
+    }
+
+    @Command(name = "resume", description = "Lets standbys replace f further convicted voters.")
+    int resume() throws UsageException {
+        return perform(GroupAuthority::resume);
+    }
+
     @Command(name = "replace", description = "Gives a seat to a new voting key, on the same host or on another.")
     int replace(
             @Parameters(paramLabel = "ID") int id,

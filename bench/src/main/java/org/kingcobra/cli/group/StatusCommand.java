@@ -3,9 +3,17 @@ package org.kingcobra.cli.group;
 import com.google.common.base.Strings;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.model.Digest;
@@ -32,6 +40,9 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private GroupFileOptions group;
 
+    @Mixin
+    private ReaderOptions reader;
+
     @Option(
             names = "--timeout-ms",
             paramLabel = "N",
@@ -45,7 +56,53 @@ final class StatusCommand implements Callable<Integer> {
         }
         GroupConfig config = group.load();
         GroupStatus status = Clients.status(config, Duration.ofMillis(timeoutMillis));
+        List<String> notes = new ArrayList<>();
+        Optional<FaultRecord> record = status.faultsStillTolerated() < 0 ? Optional.empty() : readRecord(config, notes);
+        List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
         PrintWriter out = spec.commandLine().getOut();
+        printTable(out, status, convicted);
+        out.print(status.faultsStillTolerated() < 0 ? "" : ServiceLines.of(status));
+        StatusAdvice advice = new StatusAdvice(status, config.history());
+        Stream.concat(notes.stream(), advice.lines().stream()).forEach(line -> out.print(SafeText.line(line) + "\n"));
+        long ready = status.replicas().stream()
+                .filter(GroupStatus.SeatStatus::isReady)
+                .count();
+        int tolerated = status.faultsStillTolerated();
+        long convictedAndReady = status.replicas().stream()
+                .filter(seat -> seat.isReady() && convicted.contains(seat.id()))
+                .count();
+        out.print(ready + " of " + status.replicas().size() + " ready; "
+                + (tolerated < 0
+                        ? "the group needs " + status.size().responsive()
+                        : "faults still tolerated: " + Math.max(0, tolerated - convictedAndReady))
+                + "\n");
+
+        if (tolerated < 0) {
+            return ExitCode.GROUP_FAILED;
+        }
+        return ready == status.replicas().size() && !advice.hasFindings() && convicted.isEmpty()
+                ? ExitCode.OK
+                : ExitCode.FOUND_WRONG;
+    }
+
+    /** The record is advice here, so a failure to read it is a note. */
+    private Optional<FaultRecord> readRecord(GroupConfig config, List<String> notes) throws UsageException {
+        try (Client client = reader.connect(config, Duration.ofMillis(timeoutMillis))) {
+            FaultRecord record = FaultRecord.read(client);
+            record.convictions().stream()
+                    .filter(conviction -> conviction.lift().isEmpty())
+                    .forEach(conviction -> notes.add(ConvictionsCommand.summary(record, conviction) + "."));
+            record.advice().ifPresent(notes::add);
+            return Optional.of(record);
+        } catch (ClientNotPermittedException e) {
+            notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");
+        } catch (ClientException e) {
+            notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
+        }
+        return Optional.empty();
+    }
+
+    private static void printTable(PrintWriter out, GroupStatus status, List<Integer> convicted) {
         int width = status.replicas().stream()
                 .mapToInt(seat -> seat.address().length())
                 .reduce("address".length(), Math::max);
@@ -60,7 +117,9 @@ final class StatusCommand implements Callable<Integer> {
                             .map(health -> health.name().toLowerCase(Locale.ROOT))
                             .orElse("down")
                     + (status.leader().orElse(-1) == seat.id() ? ", leader" : "")
-                    + (seat.votes() ? "" : ", learner");
+                    + (seat.isStandby() ? ", standby" : "")
+                    + (seat.votes() || seat.isStandby() ? "" : ", learner")
+                    + (convicted.contains(seat.id()) ? ", convicted" : "");
             out.print(row(
                     Integer.toString(seat.id()),
                     Strings.padEnd(seat.address(), width, ' '),
@@ -68,27 +127,10 @@ final class StatusCommand implements Callable<Integer> {
                     state,
                     seat.report().map(StatusCommand::details).orElse(seat.problem())));
         }
-        out.print(status.faultsStillTolerated() < 0 ? "" : ServiceLines.of(status));
-        StatusAdvice advice = new StatusAdvice(status, config.history());
-        advice.lines().forEach(line -> out.print(SafeText.line(line) + "\n"));
-        long ready = status.replicas().stream()
-                .filter(GroupStatus.SeatStatus::isReady)
-                .count();
-        int tolerated = status.faultsStillTolerated();
-        out.print(ready + " of " + status.replicas().size() + " ready; "
-                + (tolerated < 0
-                        ? "the group needs " + status.size().responsive()
-                        : "faults still tolerated: " + tolerated)
-                + "\n");
-
-        if (tolerated < 0) {
-            return ExitCode.GROUP_FAILED;
-        }
-        return ready == status.replicas().size() && !advice.hasFindings() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 
     private static String row(String id, String address, String key, String state, String rest) {
-        return String.format(Locale.ROOT, "%2s  %s  %-8s  %-16s  %s", id, address, key, state, rest) + "\n";
+        return String.format(Locale.ROOT, "%2s  %s  %-8s  %-17s  %s", id, address, key, state, rest) + "\n";
     }
 
     private static String details(GroupStatus.SelfReport report) {

@@ -18,6 +18,7 @@ final class ScheduleOptions {
     private static final int REPLICAS_MIN = 4;
 
     private static final int SPARE_SEATS = 4;
+    private static final int STANDBYS_MAX = 33;
 
     /** More than any machine has cores; each takes memory. */
     private static final int THREADS_MAX = 256;
@@ -45,12 +46,21 @@ final class ScheduleOptions {
     @Option(names = "--reconfigure", description = "add four replicas and remove four, and move and replace some")
     private boolean reconfigures;
 
+    @Option(
+            names = "--standbys",
+            paramLabel = "N",
+            description = "further replicas, which replace convicted ones; default 0")
+    private int standbys;
+
     @Option(names = "--threads", paramLabel = "T", description = "runs at a time; default one for each processor")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     Schedules schedules() throws UsageException {
         int spareSeats = reconfigures ? SPARE_SEATS : 0;
-        int most = GroupSize.MAX_REPLICAS - spareSeats;
+        if (standbys < 0 || standbys > STANDBYS_MAX || (standbys > 0 && reconfigures)) {
+            throw new UsageException("expected --standbys from 0 to " + STANDBYS_MAX + ", and none with --reconfigure");
+        }
+        int most = GroupSize.MAX_REPLICAS - spareSeats - standbys;
         if (replicas < REPLICAS_MIN || replicas > most) {
             throw new UsageException("expected --replicas from " + REPLICAS_MIN + " to " + most + ", got " + replicas);
         }
@@ -58,7 +68,7 @@ final class ScheduleOptions {
         if (workload != null && !Workloads.isKnown(workload)) {
             throw new UsageException("expected --workload from " + Workloads.names() + ", got '" + workload + "'");
         }
-        return new Schedules(seed, replicas, kinds, Optional.ofNullable(workload), spareSeats);
+        return new Schedules(seed, replicas, kinds, Optional.ofNullable(workload), spareSeats, standbys);
     }
 
     int threads() throws UsageException {

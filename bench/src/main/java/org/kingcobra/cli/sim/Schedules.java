@@ -20,13 +20,15 @@ import org.kingcobra.sim.kernel.RandomStream;
  * @param kinds faults of other kinds are left out
  * @param workload its name; empty where each schedule draws one
  * @param spareSeats by how many replicas the group grows and shrinks again
+ * @param standbys how many standbys the group has beside its replicas
  */
-record Schedules(long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareSeats) {
+record Schedules(
+        long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareSeats, int standbys) {
     /** One schedule of so many is run once more, and must leave the same trace (I14). */
     private static final int TWICE_EVERY = 256;
 
     static Schedules of(long seed, int replicas) {
-        return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0);
+        return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0, 0);
     }
 
     static long seed(long seed, long number) {
@@ -35,12 +37,13 @@ record Schedules(long seed, int replicas, Set<FaultKind> kinds, Optional<String>
 
     Scenario scenario(long number) {
         long own = seed(seed, number);
-        Scenario drawn = workload.map(name -> Simulation.generate(own, replicas + spareSeats, name))
-                .orElseGet(() -> Simulation.generate(own, replicas + spareSeats));
+        Scenario drawn = workload.map(name -> Simulation.generate(own, replicas + spareSeats + standbys, name))
+                .orElseGet(() -> Simulation.generate(own, replicas + spareSeats + standbys));
         List<Fault> wanted = drawn.plan().faults().stream()
                 .filter(fault -> kinds.contains(fault.kind()))
                 .toList();
-        return Simulation.reconfiguring(drawn.with(new FaultPlan(wanted)), spareSeats);
+        return Simulation.reconfiguring(
+                drawn.with(new FaultPlan(wanted)).with(drawn.deployment().withStandbys(standbys)), spareSeats);
     }
 
     @SuppressWarnings("IllegalCatch") // whatever went wrong, its schedule is told with it

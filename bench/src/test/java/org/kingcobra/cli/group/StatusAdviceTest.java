@@ -41,7 +41,7 @@ class StatusAdviceTest {
 
     private void add(Optional<Health> health, Optional<GroupStatus.SelfReport> report) {
         replicas.add(new GroupStatus.SeatStatus(
-                replicas.size(), Identities.generate().id(), "host:1", true, health, report, ""));
+                replicas.size(), Identities.generate().id(), "host:1", true, false, health, report, ""));
     }
 
     private void assertFinds(String... parts) {

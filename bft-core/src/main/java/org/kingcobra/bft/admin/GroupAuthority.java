@@ -79,6 +79,28 @@ public final class GroupAuthority {
     }
 
     /**
+     * Gives a free seat to a standby. It follows the group, and replaces a convicted voter by itself. Standbys with lower
+     * ids go first. {@link #remove} takes it off the list.
+     */
+    public Configuration addStandby(int seat, ClientId key, String address) {
+        return change(AuthorityCommands.addStandby(seat, usable(key), address));
+    }
+
+    /**
+     * Lifts a key's conviction, so that it leads again and no standby replaces it. A key that has left does not come back.
+     *
+     * @param reason 1 to {@value AuthorityCommands#REASON_BYTES_MAX} bytes of UTF-8, which the record keeps
+     */
+    public void lift(ClientId key, String reason) {
+        order(AuthorityCommands.lift(key, reason));
+    }
+
+    /** Lets standbys replace f further convicted voters. The group stops after f, in case a service is not deterministic. */
+    public void resume() {
+        order(AuthorityCommands.resume());
+    }
+
+    /**
      * Gives a seat to a key that the group has never used. The seat counts against f until its new holder has caught up.
      * If too few other voters consent within the timeout, the replacement is withdrawn.
      *

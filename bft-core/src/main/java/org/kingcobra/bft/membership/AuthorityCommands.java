@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.SeatingProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
@@ -15,6 +16,9 @@ import org.kingcobra.bft.state.Codec;
 public final class AuthorityCommands {
     /** The tag of the host itself. */
     public static final int TAG = 0;
+
+    /** The longest reason for lifting a conviction, in UTF-8. */
+    public static final int REASON_BYTES_MAX = 512;
 
     private AuthorityCommands() {}
 
@@ -64,6 +68,22 @@ public final class AuthorityCommands {
         return encode(of(ReconfigureProto.Kind.ADD, seat).setKey(key.key()).setAddress(address));
     }
 
+    public static Command addStandby(int seat, ClientId key, String address) {
+        return encode(
+                of(ReconfigureProto.Kind.ADD_STANDBY, seat).setKey(key.key()).setAddress(address));
+    }
+
+    /** Lifts the conviction of a key, and records the reason. */
+    public static Command lift(ClientId key, String reason) {
+        return new Command(AuthorityCommandProto.newBuilder()
+                .setLift(LiftProto.newBuilder().setKey(key.key()).setReason(reason)));
+    }
+
+    /** Lets standbys replace f further convicted voters. */
+    public static Command resume() {
+        return new Command(AuthorityCommandProto.newBuilder().setResume(true));
+    }
+
     public static Command replace(int seat, ClientId key, String address) {
         return encode(of(ReconfigureProto.Kind.REPLACE, seat).setKey(key.key()).setAddress(address));
     }
@@ -110,6 +130,16 @@ public final class AuthorityCommands {
     /** Asks for the {@link Seating}. Any client may. */
     public static ByteString seating() {
         return HostCommand.newBuilder().setSeating(true).build().toByteString();
+    }
+
+    /** Asks for the group's {@code FaultRecord}, as a command or as a read. Any client may. */
+    public static ByteString faultRecord() {
+        return HostCommand.newBuilder().setFaultRecord(true).build().toByteString();
+    }
+
+    /** Asks for the evidence of a conviction, as a command or as a read. Any client may. */
+    public static ByteString evidenceOf(long conviction) {
+        return HostCommand.newBuilder().setEvidenceOf(conviction).build().toByteString();
     }
 
     /** Asks for {@link ConfigurationChain#linksAfter}. Any client may. */

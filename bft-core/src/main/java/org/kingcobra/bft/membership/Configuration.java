@@ -32,10 +32,21 @@ public final class Configuration {
      * The replica in one seat.
      *
      * @param address {@code host:port}; empty if the deployment's own settings say where the seat is
-     * @param votes false for a learner, which follows the group and counts towards no quorum
+     * @param votes false for a learner or a standby, which follows the group and counts towards no quorum
+     * @param isStandby whether it waits to replace a convicted voter. A learner votes as soon as it has caught up
      */
-    public record SeatHolder(ClientId key, String address, boolean votes) {
+    public record SeatHolder(ClientId key, String address, boolean votes, boolean isStandby) {
+        /** A voter or a learner. */
+        public SeatHolder(ClientId key, String address, boolean votes) {
+            this(key, address, votes, /* isStandby= */ false);
+        }
+
+        public static SeatHolder standby(ClientId key, String address) {
+            return new SeatHolder(key, address, /* votes= */ false, /* isStandby= */ true);
+        }
+
         public SeatHolder {
+            checkArgument(!votes || !isStandby, "expected a standby that does not vote");
             checkArgument(
                     address.length() <= ADDRESS_CHARACTERS_MAX && ADDRESS_CHARACTERS.matchesAllOf(address),
                     "expected an address of at most %s visible ASCII characters",
@@ -82,12 +93,13 @@ public final class Configuration {
 
     /** Configuration 0 of a group without an authority: these keys vote in seats 0 to n-1. */
     public static Configuration first(List<ClientId> replicas) {
-        return first(replicas, Optional.empty());
+        return first(replicas, List.of(), Optional.empty());
     }
 
-    static Configuration first(List<ClientId> replicas, Optional<Authority> authority) {
+    static Configuration first(List<ClientId> replicas, List<ClientId> standbys, Optional<Authority> authority) {
         TreeMap<Integer, SeatHolder> seats = new TreeMap<>();
         replicas.forEach(key -> seats.put(seats.size(), new SeatHolder(key, "", true)));
+        standbys.forEach(key -> seats.put(seats.size(), SeatHolder.standby(key, "")));
         return new Configuration(0, seats, authority);
     }
 
@@ -106,7 +118,7 @@ public final class Configuration {
         return authority.isPresent() && authority.get().includes(key);
     }
 
-    /** Voters and learners. */
+    /** Voters, learners and standbys. */
     public SortedMap<Integer, SeatHolder> seats() {
         return seats;
     }
@@ -144,6 +156,25 @@ public final class Configuration {
         return holder != null && holder.votes();
     }
 
+    public boolean isStandby(int seat) {
+        SeatHolder holder = find(seat);
+        return holder != null && holder.isStandby();
+    }
+
+    /** The next configuration, in which a standby votes under its own id, and a voter has left. */
+    public Configuration withTakeOver(int voter, int standby) {
+        SeatHolder holder = holder(standby).orElseThrow();
+        TreeMap<Integer, SeatHolder> changed = new TreeMap<>(seats);
+        changed.remove(voter);
+        changed.put(standby, new SeatHolder(holder.key(), holder.address(), true));
+        return new Configuration(number + 1, changed, authority);
+    }
+
+    /** The standby of this configuration that votes in the next one, if there is one. */
+    public Optional<Integer> standbyThatVotesIn(Configuration next) {
+        return next.voters().stream().filter(this::isStandby).findFirst();
+    }
+
     /** Whether the same key votes in this seat in both configurations. */
     public boolean sharesVoter(Configuration other, int seat) {
         return votes(seat) && other.votes(seat) && key(seat).equals(other.key(seat));
@@ -172,7 +203,8 @@ public final class Configuration {
                 .setSeat(seat)
                 .setKey(holder.key().key())
                 .setAddress(holder.address())
-                .setVotes(holder.votes())));
+                .setVotes(holder.votes())
+                .setIsStandby(holder.isStandby())));
         authority.ifPresent(present -> encoded.setAuthority(present.encode()));
         return encoded.build();
     }
@@ -180,7 +212,10 @@ public final class Configuration {
     static Configuration decode(ConfigurationProto encoded) {
         ImmutableMap.Builder<Integer, SeatHolder> seats = ImmutableMap.builder();
         for (SeatProto seat : encoded.getSeatsList()) {
-            seats.put(seat.getSeat(), new SeatHolder(new ClientId(seat.getKey()), seat.getAddress(), seat.getVotes()));
+            seats.put(
+                    seat.getSeat(),
+                    new SeatHolder(
+                            new ClientId(seat.getKey()), seat.getAddress(), seat.getVotes(), seat.getIsStandby()));
         }
         return new Configuration(
                 encoded.getNumber(),

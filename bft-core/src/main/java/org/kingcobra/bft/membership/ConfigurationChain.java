@@ -87,6 +87,7 @@ public final class ConfigurationChain {
     public static ConfigurationChain of(Genesis genesis) {
         Configuration first = Configuration.first(
                 genesis.replicas(),
+                genesis.standbys(),
                 Optional.of(genesis.authorityKeys())
                         .filter(keys -> !keys.isEmpty())
                         .map(keys -> new Authority(keys, genesis.authorityThreshold())));
@@ -143,7 +144,7 @@ public final class ConfigurationChain {
                 .forEach((seat, holder) -> hasher.add((long) seat)
                         .add(holder.key().key())
                         .addSized(ByteString.copyFromUtf8(holder.address()))
-                        .add(holder.votes() ? 1 : 0));
+                        .add(holder.isStandby() ? 2 : holder.votes() ? 1 : 0));
         return hasher.digest();
     }
 

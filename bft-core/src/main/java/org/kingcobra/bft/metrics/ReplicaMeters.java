@@ -115,6 +115,10 @@ public final class ReplicaMeters implements MeterBinder {
             case LAG_BATCHES -> "Batches by which f+1 replicas are ahead";
             case CLOCK_OFFSET_SECONDS -> "This replica's clock less agreed time";
             case FAULTS_TOLERATED -> "How many more replicas may fail";
+            case CONVICTIONS -> "Convictions of replicas since the group began";
+            case CONVICTED_VOTERS -> "Voters that are convicted now";
+            case STANDBYS -> "Standbys that are listed and not convicted";
+            case REPLACEMENTS_LEFT -> "Convicted voters that standbys may still replace";
         };
     }
 

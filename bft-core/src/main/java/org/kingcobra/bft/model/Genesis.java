@@ -19,6 +19,7 @@ public final class Genesis {
     private final List<ClientId> replicas;
     private final List<ClientId> authorityKeys;
     private final int authorityThreshold;
+    private final List<ClientId> standbys;
     private final Digest groupId;
 
     /** A group without an authority. Its replicas never change. */
@@ -38,6 +39,29 @@ public final class Genesis {
      * @param authorityThreshold how many of them approve a change: from 1 to their number, or 0 if there are none
      */
     public Genesis(ByteString nonce, List<ClientId> replicas, List<ClientId> authorityKeys, int authorityThreshold) {
+        this(nonce, replicas, authorityKeys, authorityThreshold, List.of());
+    }
+
+    private Genesis(
+            ByteString nonce,
+            List<ClientId> replicas,
+            List<ClientId> authorityKeys,
+            int authorityThreshold,
+            List<ClientId> standbys) {
+        checkArgument(
+                standbys.isEmpty() || !authorityKeys.isEmpty(), "expected an authority for a group with standbys");
+        checkArgument(
+                standbys.stream()
+                                .distinct()
+                                .filter(key -> !replicas.contains(key) && !authorityKeys.contains(key))
+                                .count()
+                        == standbys.size(),
+                "expected every standby to have its own key");
+        checkArgument(
+                replicas.size() + standbys.size() <= GroupSize.MAX_REPLICAS || standbys.isEmpty(),
+                "expected at most %s replicas and standbys",
+                GroupSize.MAX_REPLICAS);
+        this.standbys = List.copyOf(standbys);
         checkArgument(authorityKeys.stream().noneMatch(replicas::contains), "expected an authority that is no replica");
         checkArgument(
                 authorityThreshold <= authorityKeys.size() && authorityThreshold >= Math.min(1, authorityKeys.size()),
@@ -64,7 +88,21 @@ public final class Genesis {
         if (authorityKeys.size() > 1) {
             hasher.add(authorityThreshold);
         }
+        if (!standbys.isEmpty()) {
+            hasher.addSized(ByteString.copyFromUtf8("standbys"));
+            standbys.forEach(key -> hasher.add(key.key()));
+        }
         return hasher.digest();
+    }
+
+    /** The genesis of another group, which also has these standbys. Their ids follow those of the replicas. */
+    public Genesis withStandbys(List<ClientId> keys) {
+        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, keys);
+    }
+
+    /** The keys of the replicas that follow the group from its start, and vote once they replace a convicted replica. */
+    public List<ClientId> standbys() {
+        return standbys;
     }
 
     /** The keys that govern the group at first, ascending; empty if nobody does. Later configurations may name others. */

@@ -17,6 +17,9 @@ public final class Limits {
     /** The most operations in an envelope that a replica signs. They are not metered. */
     public static final int REPLICA_ENVELOPE_OPERATIONS_MAX = 16;
 
+    /** The largest proof against a replica that the group judges and keeps. It fits into a replica's envelope. */
+    public static final int ACCUSATION_BYTES_MAX = 32 << 10;
+
     /** The most operations in one envelope. */
     public static final int ENVELOPE_OPERATIONS_MAX = 8_192;
 

@@ -62,6 +62,19 @@ public interface Codec<T> {
         }
     };
 
+    /** The bytes themselves. */
+    Codec<ByteString> BYTES = new Codec<>() {
+        @Override
+        public ByteString encode(ByteString value) {
+            return value;
+        }
+
+        @Override
+        public ByteString decode(ByteString bytes) {
+            return bytes;
+        }
+    };
+
     Codec<ClientId> CLIENT = new Codec<>() {
         @Override
         public ByteString encode(ClientId value) {

@@ -6,9 +6,13 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.Cbor;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
@@ -83,6 +87,23 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
                 isReply ? Kind.FAULTY_REPLY : Kind.FAULTY_VOTES,
                 chain,
                 Lists.asList(fault.evidence(), fault.contradictedBy().toArray(ByteString[]::new)));
+    }
+
+    /**
+     * The bytes of a file that proves a conviction of the group's {@link FaultRecord}. Votes and malformed replies prove
+     * themselves. Only the group's history refutes a false reply, so its file is a quorum's receipt for the record.
+     *
+     * @param chain the group's configurations up to the conviction, from {@code GroupAuthority.chain}
+     * @throws org.kingcobra.bft.ClientException if the group does not answer
+     */
+    public static ByteString fetch(Client client, Conviction conviction, ConfigurationChain chain) {
+        if (conviction.offence() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH) {
+            return client.readReceipt(AuthorityCommands.TAG, AuthorityCommands.faultRecord())
+                    .file();
+        }
+        ByteString evidence = FaultRecord.readEvidence(client, conviction);
+        return of(new ReplicaFault(conviction.offence(), conviction.replica(), evidence), chain)
+                .encode();
     }
 
     /** The file's bytes. Throws {@link IllegalArgumentException} if they would exceed {@link #BYTES_MAX}. */

@@ -2,13 +2,16 @@ package org.kingcobra.bft.verify;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /** The statement of a {@link ProofFile} that has passed all checks. */
 public sealed interface Proven {
@@ -40,7 +43,15 @@ public sealed interface Proven {
             long sequence,
             Digest history,
             Signers signers)
-            implements Proven {}
+            implements Proven {
+        /** The group's record of convictions, if the request has asked for that. */
+        public Optional<FaultRecord> faultRecord() {
+            return request.equals(new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.faultRecord()))
+                            && reply.isDone()
+                    ? RecordCodec.of(FaultRecord.class).tryDecode(reply.result())
+                    : Optional.empty();
+        }
+    }
 
     /** Replicas have signed what no correct replica signs. */
     record Faults(List<Culprit> culprits) implements Proven {

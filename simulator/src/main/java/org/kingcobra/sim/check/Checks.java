@@ -87,6 +87,7 @@ public final class Checks implements Check {
                 .add(new Accuracy(asked, facts, findings))
                 .add(new SignedVotes(facts::isAccountable, findings::add))
                 .add(new Completeness(facts, findings))
+                .add(new Justice(facts, findings))
                 .add(new Blame(facts, findings))
                 .add(new Bounds(facts, findings))
                 .add(new DiskBounds(facts, findings))

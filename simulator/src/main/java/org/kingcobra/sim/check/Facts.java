@@ -71,8 +71,10 @@ public record Facts(
     }
 
     int leader(Slot slot) {
-        List<Integer> voters = voters(slot);
-        return voters.get(Math.floorMod(Membership.countOf(slot.membership()) + slot.regency(), voters.size()));
+        List<Integer> skipped = seats.skipped(slot.membership());
+        List<Integer> eligible =
+                voters(slot).stream().filter(seat -> !skipped.contains(seat)).toList();
+        return eligible.get(Math.floorMod(Membership.countOf(slot.membership()) + slot.regency(), eligible.size()));
     }
 
     /** f, so that n is at least 3f+1. */
@@ -142,6 +144,11 @@ public record Facts(
         /** The number of the newest configuration that a client's node knows. */
         default long configurationOf(int client) {
             return 0;
+        }
+
+        /** The voters that do not lead in a membership. */
+        default List<Integer> skipped(long membership) {
+            return List.of();
         }
 
         /** Its disk. */

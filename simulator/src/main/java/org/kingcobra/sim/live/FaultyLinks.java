@@ -226,9 +226,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public Membership membership() {
-            return new Membership(
-                            group(), 0, identities.stream().map(Identity::id).toList(), Ed25519.fastest())
-                    .inHistory(history.get());
+            return new Membership(group(), 0, genesis.get().replicas(), Ed25519.fastest()).inHistory(history.get());
         }
 
         @Override

@@ -29,8 +29,9 @@ public final class FaultyReplicas implements AutoCloseable {
     private final ReplicaGroup group;
 
     private FaultyReplicas(int n, GroupOptions options, Mount... mounts) {
-        List<Identity> identities =
-                Stream.generate(Identities::generate).limit(n).toList();
+        List<Identity> identities = Stream.generate(Identities::generate)
+                .limit((long) n + options.standbys())
+                .toList();
         links = new FaultyLinks(
                 identities,
                 options.settings(),

@@ -120,6 +120,7 @@ public record GroupRecord(
                 .addAllReplicas(Lists.transform(genesis.replicas(), ClientId::key))
                 .addAllAuthorityKeys(Lists.transform(genesis.authorityKeys(), ClientId::key))
                 .setAuthorityThreshold(genesis.authorityThreshold())
+                .addAllStandbys(Lists.transform(genesis.standbys(), ClientId::key))
                 .addAllChain(chain.pages().values())
                 .setRules(RulesProto.newBuilder()
                         .setWindow(rules.window())
@@ -142,10 +143,14 @@ public record GroupRecord(
     /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
     static GroupRecord decode(GroupRecordProto encoded) {
         Genesis genesis = new Genesis(
-                encoded.getNonce(),
-                encoded.getReplicasList().stream().map(ClientId::new).toList(),
-                encoded.getAuthorityKeysList().stream().map(ClientId::new).toList(),
-                encoded.getAuthorityThreshold());
+                        encoded.getNonce(),
+                        encoded.getReplicasList().stream().map(ClientId::new).toList(),
+                        encoded.getAuthorityKeysList().stream()
+                                .map(ClientId::new)
+                                .toList(),
+                        encoded.getAuthorityThreshold())
+                .withStandbys(
+                        encoded.getStandbysList().stream().map(ClientId::new).toList());
         ConfigurationChain chain = ConfigurationChain.of(genesis);
         for (ByteString page : encoded.getChainList()) {
             chain = chain.extendedBy(page, Ed25519.fastest());

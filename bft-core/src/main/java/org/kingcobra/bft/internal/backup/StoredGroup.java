@@ -275,12 +275,15 @@ public final class StoredGroup {
         Genesis genesis = group.genesis();
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(way.history());
         ReplicaHost host = ReplicaHost.upgradable(
-                genesis,
-                new EnvelopeCheck(
-                        genesis.groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax()),
-                mounts,
-                GroupRecord.hostRules(group.rules()),
-                Ed25519.fastest());
+                        genesis,
+                        new EnvelopeCheck(
+                                genesis.groupId(),
+                                Ed25519.fastest(),
+                                group.rules().envelopeBytesMax()),
+                        mounts,
+                        GroupRecord.hostRules(group.rules()),
+                        Ed25519.fastest())
+                .inHistory(way.history());
         host.archive().keepIn(new FoundFiles(host.archive()));
         StoredHistory.Contents contents = way.contents().get();
         long membership = 0;

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,12 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.InFlight.OutgoingEnvelope;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Genesis;
@@ -36,6 +39,12 @@ import org.kingcobra.bft.model.Identity;
 public final class ClientCore<C> {
     /** An envelope is repeated after twice as long each time, up to so many times the first interval. */
     private static final int RETRY_GROWTH_MAX = 8;
+
+    /** A key is accused again only after this time. The group may have refused the proof, or lifted the conviction. */
+    private static final long ACCUSE_AGAIN_MICROS = 60_000_000;
+
+    /** An accusation holds the whole false reply up to this size, so that people can read it. */
+    private static final int ACCUSED_REPLY_BYTES_MAX = 4 << 10;
 
     /**
      * How operations are gathered, and how long an answer may take.
@@ -77,6 +86,9 @@ public final class ClientCore<C> {
          * @param isOnItsWay whether an answer is still expected, since only the caller has given up
          */
         C successor(C caller, boolean isOnItsWay);
+
+        /** A caller for an accusation, whose outcome nobody awaits. */
+        C accuser();
     }
 
     private final ClientIo<C> io;
@@ -90,6 +102,11 @@ public final class ClientCore<C> {
     private final List<ClientEffect<C>> effects = new ArrayList<>();
     /** By the number of the operation. */
     private final TreeMap<Long, ReceiptCollector<C>> receipts = new TreeMap<>();
+
+    /** When each key was last accused. */
+    private final Map<ClientId, Long> accusedMicros = new TreeMap<>();
+
+    private boolean hasEnded;
     /** Whether the group has forgotten this client: it goes on with a fresh number once nothing is in flight. */
     private boolean forgotten;
 
@@ -304,6 +321,7 @@ public final class ClientCore<C> {
         // before the outcome, so that who has the reply finds the faults
         for (ReplicaFault fault : sent.faults(operation(first))) {
             effects.add(new ClientEffect.Blame<>(fault));
+            addAccusation(fault, nowMicros);
         }
         outcome.ifPresent(effects::add);
         ReceiptCollector<C> receipt = receipts.get(first);
@@ -312,6 +330,33 @@ public final class ClientCore<C> {
         }
         sent.forgetIfSettled(first);
         flush(nowMicros);
+    }
+
+    /** Submits a fault that the shell has found in a reply or an event, if that is proof (rule 20). */
+    public void accuse(ReplicaFault fault, long nowMicros) {
+        addAccusation(fault, nowMicros);
+        flush(nowMicros);
+    }
+
+    private void addAccusation(ReplicaFault fault, long nowMicros) {
+        Optional<ClientId> accused = io.configuration()
+                .key(fault.replica())
+                .filter(key -> nowMicros - accusedMicros.getOrDefault(key, nowMicros - ACCUSE_AGAIN_MICROS)
+                        >= ACCUSE_AGAIN_MICROS);
+        if (hasEnded || !fault.isProof() || accused.isEmpty()) {
+            return;
+        }
+        try {
+            ByteString command = HostCommands.accuseOfReply(
+                    SignedReply.parseFrom(fault.evidence()),
+                    Math.min(ACCUSED_REPLY_BYTES_MAX, settings.envelopeBytes()));
+            accusedMicros.put(accused.get(), nowMicros);
+            if (command.size() <= ACCUSED_REPLY_BYTES_MAX) { // A malformed attestation may have any size.
+                add(new RequestedOperation(HostCommands.TAG, command), io.accuser());
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("expected a fault whose evidence is a reply", e);
+        }
     }
 
     /** Takes a notice that the link attributes to this replica. */
@@ -428,6 +473,7 @@ public final class ClientCore<C> {
 
     /** The end: who waits for anything. Nothing leaves any more if nothing is added. */
     public List<C> takeCallers() {
+        hasEnded = true;
         List<C> callers = new ArrayList<>(sent.takeAll());
         callers.addAll(queue.takeAll());
         callers.addAll(reads.takeAll());

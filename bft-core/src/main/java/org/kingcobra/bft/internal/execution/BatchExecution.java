@@ -80,7 +80,7 @@ final class BatchExecution {
                 envelope,
                 window,
                 index -> isReplica
-                                && HostCommands.isReplicaCommand(
+                                && HostCommands.isUnmetered(
                                         envelope.operations().get(index))
                         ? runUnmetered(envelope, index)
                         : ofClient.apply(index));

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
@@ -90,8 +91,50 @@ final class Configurations {
     boolean lacksConsent() {
         Configuration now = chain.newest();
         return isProposed()
-                && now.voters().stream().anyMatch(this::isReplaced)
+                && (isTakeOver() || now.voters().stream().anyMatch(this::isReplaced))
                 && proposal().signatures().size() < now.size().quorum();
+    }
+
+    /** Whether a standby, and not the authority, has made the proposal. */
+    private boolean isTakeOver() {
+        return chain.newest().standbyThatVotesIn(proposal().configuration()).isPresent();
+    }
+
+    private boolean isOpenTakeOver() {
+        return lacksConsent() && isTakeOver();
+    }
+
+    /** On a standby's command, while nothing is proposed. */
+    Reply proposeTakeOver(int voter, int standby) {
+        return propose(now -> now.withTakeOver(voter, standby), /* mayLowerF= */ false);
+    }
+
+    /** Drops a standby's proposal that lacks consent, unless the voter that it removes is still convicted. */
+    void withdrawTakeOverUnless(Predicate<ClientId> isConvicted) {
+        if (isOpenTakeOver()
+                && chain.newest().seats().values().stream()
+                        .map(SeatHolder::key)
+                        .filter(key -> proposal().configuration().seatOf(key) < 0)
+                        .noneMatch(isConvicted)) {
+            links.remove(proposal().configuration().number());
+        }
+    }
+
+    /** The id of the standby that has replaced a key. */
+    Optional<Integer> successorOf(ClientId key) {
+        return chain.lastWith(key).flatMap(this::takeOverAfter);
+    }
+
+    /** How many standbys have taken over since a configuration. */
+    long takeOversAfter(long number) {
+        return chain.newestFirst()
+                .takeWhile(each -> each.number() >= number)
+                .filter(each -> takeOverAfter(each).isPresent())
+                .count();
+    }
+
+    private Optional<Integer> takeOverAfter(Configuration before) {
+        return chain.numbered(before.number() + 1).flatMap(before::standbyThatVotesIn);
     }
 
     private boolean isReplaced(int seat) {
@@ -153,9 +196,12 @@ final class Configurations {
         return next;
     }
 
-    /** If nothing else is proposed and the change fits: propose it, and answer its number. */
+    /**
+     * If nothing else is proposed and the change fits: propose it, and answer its number. It takes the place of a standby's
+     * proposal that lacks consent, so the authority goes first.
+     */
     private Reply propose(UnaryOperator<Configuration> change, boolean mayLowerF) {
-        if (isProposed()) {
+        if (isProposed() && !isOpenTakeOver()) {
             return Reply.refused(HostStatus.RECONFIGURATION_UNDER_WAY);
         }
         Configuration next;
@@ -180,9 +226,10 @@ final class Configurations {
     private Configuration changed(Configuration now, ReconfigureProto change) {
         int seat = change.getSeat();
         String address = change.getAddress();
-        if (change.getKind() == ReconfigureProto.Kind.ADD) {
+        boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
+        if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
             checkArgument(now.holder(seat).isEmpty(), "seat %s is taken: replace it, or choose a free one", seat);
-            return now.with(seat, new SeatHolder(unusedKey(change), address, false));
+            return now.with(seat, new SeatHolder(unusedKey(change), address, /* votes= */ false, isStandby));
         }
         checkArgument(now.holder(seat).isPresent(), "the group has no seat %s", seat);
         SeatHolder old = now.holder(seat).orElseThrow();
@@ -191,10 +238,14 @@ final class Configurations {
             case REPLACE ->
                 now.with(
                         seat,
-                        new SeatHolder(unusedKey(change), address.isEmpty() ? old.address() : address, old.votes()));
+                        new SeatHolder(
+                                unusedKey(change),
+                                address.isEmpty() ? old.address() : address,
+                                old.votes(),
+                                old.isStandby()));
             case MOVE -> {
                 checkArgument(!address.isEmpty(), "expected an address to move to");
-                yield now.with(seat, new SeatHolder(old.key(), address, old.votes()));
+                yield now.with(seat, new SeatHolder(old.key(), address, old.votes(), old.isStandby()));
             }
             default -> throw new IllegalArgumentException("expected add, remove, replace or move");
         };
@@ -231,7 +282,7 @@ final class Configurations {
     /** On an accepted REJOIN, if the seat holds a learner: propose that it votes. */
     void promote(int seat) {
         SeatHolder holder = chain.newest().holder(seat).orElseThrow();
-        if (!holder.votes()) {
+        if (!holder.votes() && !holder.isStandby()) {
             Configuration next = chain.newest().with(seat, new SeatHolder(holder.key(), holder.address(), true));
             links.put(next.number(), ChainLink.unsigned(next));
         }

@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
@@ -21,12 +23,14 @@ import org.kingcobra.bft.internal.wire.ClockReading;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.OrderedRead;
 import org.kingcobra.bft.internal.wire.Rejoin;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Wire;
+import org.kingcobra.bft.schema.RecordCodec;
 
-/** The commands that the host itself executes: clock readings, changes of the membership, and ordered reads. */
+/** The commands that the host itself executes: clock readings, changes of the membership, accusations and ordered reads. */
 public final class HostCommands {
     /** The tag that they carry. */
     public static final int TAG = AuthorityCommands.TAG;
@@ -95,24 +99,54 @@ public final class HostCommands {
                 .toByteString();
     }
 
+    /** The command that accuses a replica of its votes (rule 20). The evidence is an encoded {@code Evidence}. */
+    public static ByteString accuseOfVotes(ByteString evidence) {
+        return accuse(AccusationProto.newBuilder().setVotes(evidence));
+    }
+
+    /** The command that accuses a replica of a reply. Above {@code bytesMax}, only the reply's signed root is sent. */
+    public static ByteString accuseOfReply(SignedReply reply, int bytesMax) {
+        ByteString whole = accuse(AccusationProto.newBuilder().setReply(reply.toByteString()));
+        return whole.size() <= bytesMax
+                ? whole
+                : accuse(AccusationProto.newBuilder()
+                        .setReply(SignedReplies.withoutLeaf(reply).toByteString()));
+    }
+
+    private static ByteString accuse(AccusationProto.Builder accusation) {
+        return HostCommand.newBuilder().setAccuse(accusation).build().toByteString();
+    }
+
+    /** The command by which a voter confirms which members are convicted (rule 21). */
+    static ByteString confirmConvicted(ByteString keys) {
+        return HostCommand.newBuilder().setConfirmConvicted(keys).build().toByteString();
+    }
+
+    /** The command by which a standby asks to replace a convicted voter (rule 21). */
+    public static ByteString takeOver(long executed) {
+        return HostCommand.newBuilder().setTakeOver(executed).build().toByteString();
+    }
+
+    /** Whether a replica's operation costs it no work. An accusation does, because the host verifies its signatures. */
+    static boolean isUnmetered(RequestedOperation operation) {
+        return isReplicaCommand(operation) && kindOf(operation) != HostCommand.CommandCase.ACCUSE;
+    }
+
     /** Whether the operation is one of those by which a replica keeps the group running. A replica signs no others. */
     static boolean isReplicaCommand(RequestedOperation operation) {
         return switch (kindOf(operation)) {
-            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED -> true;
+            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER -> true;
             default -> false;
         };
     }
 
     /** Not set for an operation of a service, and for malformed bytes. */
     static HostCommand.CommandCase kindOf(RequestedOperation operation) {
-        try {
-            return operation.service() == TAG
-                    ? HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), operation.payload()))
-                            .getCommandCase()
-                    : HostCommand.CommandCase.COMMAND_NOT_SET;
-        } catch (InvalidProtocolBufferException e) {
-            return HostCommand.CommandCase.COMMAND_NOT_SET;
-        }
+        return operation.service() == TAG
+                ? parse(operation.payload())
+                        .map(HostCommand::getCommandCase)
+                        .orElse(HostCommand.CommandCase.COMMAND_NOT_SET)
+                : HostCommand.CommandCase.COMMAND_NOT_SET;
     }
 
     void beginBatch() {
@@ -141,11 +175,51 @@ public final class HostCommands {
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
                 case STARTED -> started(command, decoded.getStarted());
                 case ANNOUNCE -> announce(command, decoded.getAnnounce());
+                case ACCUSE -> state.convictions.accuse(command, decoded.getAccuse(), signatures);
+                case CONFIRM_CONVICTED ->
+                    isLatest(command)
+                            ? state.sanctions.confirm(command.client(), decoded.getConfirmConvicted())
+                            : Reply.refused(HostStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
+                case TAKE_OVER -> state.sanctions.takeOver(command, decoded.getTakeOver());
+                case FAULT_RECORD, EVIDENCE_OF -> query(command.payload());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
         } catch (InvalidProtocolBufferException e) {
             return Reply.malformed("expected a HostCommand");
         }
+    }
+
+    /** Answers a question about the record of faults. Any client may ask, so it pays a step for each byte. */
+    Reply query(ByteString query) {
+        Optional<ByteString> answer = parse(query)
+                .filter(asked -> asked.hasFaultRecord() || asked.hasEvidenceOf())
+                .map(asked -> asked.hasFaultRecord()
+                        ? RecordCodec.of(FaultRecord.class).encode(state.faultRecord())
+                        : state.convictions.evidence(asked.getEvidenceOf()));
+        answer.ifPresent(bytes -> state.space.work().count(bytes.size()));
+        return answer.map(Reply::done).orElseGet(() -> Reply.refused(HostStatus.UNKNOWN_SERVICE));
+    }
+
+    /** @param executed the last complete batch */
+    boolean wouldConvict(ByteString command, long executed) {
+        return parse(command)
+                .flatMap(parsed -> state.convictions
+                        .judge(parsed.getAccuse(), executed, signatures)
+                        .toOptional())
+                .isPresent();
+    }
+
+    private static Optional<HostCommand> parse(ByteString payload) {
+        try {
+            return Optional.of(HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), payload)));
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    private boolean isLatest(Ordered command) {
+        return command.operation().number()
+                >= state.clients.firstFree(command.operation().sender());
     }
 
     private Reply govern(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
@@ -167,6 +241,8 @@ public final class HostCommands {
             case UPGRADE ->
                 state.versions.order(
                         command.getUpgrade().getTag(), command.getUpgrade().getVersion(), ordered.sequence());
+            case LIFT -> state.convictions.lift(ordered, command.getLift());
+            case RESUME -> state.sanctions.resume();
             case RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
         };
     }

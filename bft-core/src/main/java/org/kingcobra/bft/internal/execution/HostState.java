@@ -10,10 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.wire.AgreedTimeState;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.ArchiveListing;
@@ -28,6 +30,14 @@ import org.kingcobra.bft.state.StateSpace;
 final class HostState {
     static final String NAME = "host";
 
+    /** A state holds these collections only once they are used, so an older state can still be restored. */
+    private static final ImmutableSet<String> ADDED_LATER = ImmutableSet.<String>builder()
+            .addAll(ServiceVersions.COLLECTIONS)
+            .add(ReplicaStarts.COLLECTION)
+            .addAll(Convictions.COLLECTIONS)
+            .addAll(Sanctions.COLLECTIONS)
+            .build();
+
     final StateSpace space;
     final ReplicatedCell<AgreedTime> time;
     final EventNumbers events;
@@ -38,11 +48,16 @@ final class HostState {
     final Approvals approvals;
     final ServiceVersions versions;
     final ReplicaStarts starts;
+    final Convictions convictions;
+    final Sanctions sanctions;
+
+    private final HostRules rules;
 
     HostState(Genesis genesis, Journal journal, HostRules rules) {
         space = new StateSpace(NAME, journal);
         time = space.cell("agreed-time", agreedTime(genesis), AgreedTime.none(genesis.size()));
-        int seats = genesis.size().n();
+        this.rules = rules;
+        int seats = genesis.size().n() + genesis.standbys().size();
         memberships = space.cell("memberships", Memberships.codec(seats), Memberships.first(seats));
         events = new EventNumbers(space);
         clients = space.add("clients", new ClientWindows(genesis.replicas(), rules));
@@ -53,12 +68,10 @@ final class HostState {
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
         starts = new ReplicaStarts(space);
+        convictions = new Convictions(space, configurations);
+        sanctions = new Sanctions(space, configurations);
         space.add(ArchiveListing.NAME, new ArchiveListing(journal));
-        space.enter(
-                Mount.FIRST_VERSION,
-                Sets.difference(
-                        ImmutableSet.copyOf(space.seal()),
-                        Sets.union(ServiceVersions.COLLECTIONS, ImmutableSet.of(ReplicaStarts.COLLECTION))));
+        space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
     }
 
     /**
@@ -77,8 +90,19 @@ final class HostState {
         space.journal().commit();
     }
 
-    /** After a batch: services switch their versions, if the batch has made that possible. */
-    void endBatch(long sequence) {
+    /**
+     * After a batch: services switch their versions, if the batch has made that possible. If other voters are to be skipped
+     * as leaders, and no change is pending, a new membership is ordered (rule 21).
+     */
+    void endBatch(Execution batch) {
+        long sequence = batch.sequence();
+        space.work().start(Long.MAX_VALUE);
+        convictions.batches.add(batch);
+        Memberships now = memberships.get();
+        if (sequence >= now.last().firstSequence()
+                && !sanctions.skipped().equals(now.last().skipped())) {
+            memberships.set(now.skipping(sanctions.skipped(), sequence, rules));
+        }
         versions.endBatch(sequence, memberships.get().last().configuredAt() == sequence + 1);
         space.journal().commit();
     }
@@ -92,6 +116,27 @@ final class HostState {
         }
         clients.keepPlacesOf(key -> current.seatOf(key) >= 0);
         clients.beginBatch(sequence);
+    }
+
+    FaultRecord faultRecord() {
+        Configuration newest = configurations.chain().newest();
+        List<ClientId> convicted = convictions.convictedMembers();
+        List<FaultRecord.Entry> replicas = newest.seats().entrySet().stream()
+                .map(seat -> new FaultRecord.Entry(
+                        seat.getKey(),
+                        seat.getValue().key(),
+                        role(seat.getValue()),
+                        convicted.contains(seat.getValue().key()),
+                        memberships.get().last().skipped().contains(seat.getKey())))
+                .toList();
+        return new FaultRecord(replicas, convictions.list(), sanctions.replacementsLeft());
+    }
+
+    private static FaultRecord.Role role(Configuration.SeatHolder holder) {
+        if (holder.votes()) {
+            return FaultRecord.Role.VOTER;
+        }
+        return holder.isStandby() ? FaultRecord.Role.STANDBY : FaultRecord.Role.LEARNER;
     }
 
     private static Codec<AgreedTime> agreedTime(Genesis genesis) {

@@ -70,8 +70,23 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
             times.add(isNew ? 0 : rejoinedAt.get(seat));
         }
         long first = begin(sequence, rules);
+        List<Integer> skipped = last.skipped().stream()
+                .filter(seat -> to.sharesVoter(from, seat))
+                .limit(to.size().f())
+                .toList();
         return new Memberships(
-                last, new MembershipChange(Membership.idAfter(last.id(), to.number()), first, nonces, first), times);
+                last,
+                new MembershipChange(Membership.idAfter(last.id(), to.number()), first, nonces, first, skipped),
+                times);
+    }
+
+    /** From one window later, these voters do not lead. */
+    Memberships skipping(List<Integer> seats, long sequence, HostRules rules) {
+        return new Memberships(
+                last,
+                new MembershipChange(
+                        Math.addExact(last.id(), 1), begin(sequence, rules), last.nonces(), last.configuredAt(), seats),
+                rejoinedAt);
     }
 
     private static long begin(long sequence, HostRules rules) {
@@ -99,6 +114,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                 .setFirstSequence(membership.firstSequence())
                 .addAllNonces(membership.nonces())
                 .setConfiguredAt(membership.configuredAt())
+                .addAllSkipped(membership.skipped())
                 .build();
     }
 
@@ -108,7 +124,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                 membership.getId(),
                 membership.getFirstSequence(),
                 sized(membership.getNoncesList(), expected),
-                membership.getConfiguredAt());
+                membership.getConfiguredAt(),
+                membership.getSkippedList());
     }
 
     private static <T> List<T> sized(List<T> list, int seats) {
@@ -123,16 +140,19 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
      * @param firstSequence the first that it decides
      * @param nonces of each seat the incarnation that is a member; empty for the first incarnation
      * @param configuredAt the first sequence of its configuration; 0 for the genesis
+     * @param skipped the voters that do not lead (rule 21)
      */
-    public record MembershipChange(long id, long firstSequence, List<ByteString> nonces, long configuredAt) {
+    public record MembershipChange(
+            long id, long firstSequence, List<ByteString> nonces, long configuredAt, List<Integer> skipped) {
         public MembershipChange {
             checkArgument(
                     id >= 0 && firstSequence >= 1, "expected a membership from 0, got %s at %s", id, firstSequence);
             nonces = ImmutableList.copyOf(nonces);
+            skipped = ImmutableList.copyOf(skipped);
         }
 
         static MembershipChange first(int seats) {
-            return new MembershipChange(0, 1, Collections.nCopies(seats, ByteString.EMPTY), 0);
+            return new MembershipChange(0, 1, Collections.nCopies(seats, ByteString.EMPTY), 0, List.of());
         }
 
         /** Whether the seat's holder has not joined yet. */
@@ -149,7 +169,8 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                             .add(nonce)
                             .addAll(nonces.subList(seat + 1, nonces.size()))
                             .build(),
-                    configuredAt);
+                    configuredAt,
+                    skipped);
         }
     }
 }

@@ -13,12 +13,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import org.kingcobra.bft.Dispatcher;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.OperationId;
@@ -111,6 +113,12 @@ public final class ReplicaHost {
         journal.commit();
     }
 
+    /** Names the history in which this host executes, before its first batch. At first it has the id of the group. */
+    public ReplicaHost inHistory(Digest history) {
+        parts.state.convictions.enter(history);
+        return this;
+    }
+
     public HostRules rules() {
         return parts.rules;
     }
@@ -160,6 +168,28 @@ public final class ReplicaHost {
     /** Whether the proposal may still be withdrawn. Voters then consent to it, and must not sign it. */
     public boolean proposalLacksConsent() {
         return parts.state.configurations.lacksConsent();
+    }
+
+    public FaultRecord faultRecord() {
+        return parts.state.faultRecord();
+    }
+
+    /** Whether an ACCUSE command would convict a replica in the next batch. */
+    public boolean wouldConvict(ByteString accusation) {
+        return parts.commands.wouldConvict(accusation, sequence);
+    }
+
+    /** The command that confirms the convictions of this state, if the group counts this voter for another list. */
+    public Optional<ByteString> toConfirm(ClientId voter) {
+        ByteString convicted = Sanctions.encode(parts.state.convictions.convictedMembers());
+        return parts.state.sanctions.lacksConfirmation(voter, convicted)
+                ? Optional.of(HostCommands.confirmConvicted(convicted))
+                : Optional.empty();
+    }
+
+    /** If this standby may replace a convicted voter now: how many standbys with lower ids may too. */
+    public OptionalInt rankToTakeOver(ClientId standby) {
+        return parts.state.sanctions.rankToTakeOver(standby);
     }
 
     /** The last membership that was ordered, whether or not it has begun. */
@@ -272,7 +302,7 @@ public final class ReplicaHost {
         }
         Execution execution = run.end();
         chainHead = execution.chainHead();
-        parts.state.endBatch(sequence);
+        parts.state.endBatch(execution);
         followVersions();
         return execution;
     }
@@ -321,6 +351,9 @@ public final class ReplicaHost {
 
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     private Reply query(int tag, ByteString query) {
+        if (tag == HostCommands.TAG) {
+            return parts.commands.query(query);
+        }
         MountedServices.Route route = parts.services.route(tag, query);
         if (route.refusal().isPresent()) {
             return route.refusal().get();

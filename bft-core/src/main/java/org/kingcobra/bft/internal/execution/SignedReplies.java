@@ -162,6 +162,28 @@ public final class SignedReplies {
         }
     }
 
+    /** The statement about a batch that a member has signed in this reply. The leaf and its path are not checked. */
+    static Optional<Attestation> signedAttestation(
+            SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
+        try {
+            Attestation attestation = attestationOf(reply);
+            return keys.key(attestation.getReplica())
+                    .filter(key ->
+                            attestation.getGroup().equals(group.bytes()) && isSigned(attestation, reply, key, scheme))
+                    .map(key -> attestation);
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The part of a reply that {@link #signedAttestation} needs, which has about 250 bytes. */
+    static SignedReply withoutLeaf(SignedReply reply) {
+        return SignedReply.newBuilder()
+                .setAttestation(reply.getAttestation())
+                .setSignature(reply.getSignature())
+                .build();
+    }
+
     /** Whether an answer speaks of a batch that there may be, or from memory; a correct replica's always does. */
     public static boolean isOfAPossibleBatch(SignedReply reply) {
         try {

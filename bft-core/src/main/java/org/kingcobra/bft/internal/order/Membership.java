@@ -31,7 +31,9 @@ public final class Membership {
     private final long id;
     private final ConfigurationChain chain;
     private final Configuration configuration;
-    private final long configuredAt;
+
+    private final Term term;
+    private final List<Integer> leaders;
     private final GroupSize size;
     private final SignatureCheck signatures;
     /** What replicas vote for at the moment: all of them sign the same, so it is digested once. A place may be lost, never wrong. */
@@ -45,23 +47,34 @@ public final class Membership {
     }
 
     public Membership(Digest group, long id, List<ClientId> replicas, SignatureCheck signatures) {
-        this(ConfigurationChain.of(group, replicas), group, id, 0, signatures);
+        this(ConfigurationChain.of(group, replicas), group, Term.of(id), signatures);
     }
 
-    private Membership(
-            ConfigurationChain chain, Digest history, long id, long configuredAt, SignatureCheck signatures) {
+    /** The part of a {@link Roster} that votes and leaders depend on. */
+    private record Term(long id, long configuredAt, List<Integer> skipped) {
+        static Term of(long id) {
+            return new Term(id, 0, List.of());
+        }
+    }
+
+    private Membership(ConfigurationChain chain, Digest history, Term term, SignatureCheck signatures) {
         this.history = history;
         this.group = chain.groupId();
-        this.id = id;
+        this.term = term;
+        this.id = term.id();
         this.chain = chain;
         this.configuration = chain.numbered(configurationOf(id)).orElse(chain.newest());
-        this.configuredAt = configuredAt;
+        this.leaders = term.skipped().isEmpty()
+                ? voters()
+                : voters().stream()
+                        .filter(seat -> !term.skipped().contains(seat))
+                        .toList();
         this.size = configuration.size();
         this.signatures = signatures;
     }
 
     public static Membership first(ConfigurationChain chain, SignatureCheck signatures) {
-        return new Membership(chain, chain.groupId(), 0, 0, signatures);
+        return new Membership(chain, chain.groupId(), Term.of(0), signatures);
     }
 
     /**
@@ -69,7 +82,7 @@ public final class Membership {
      * first start has only one history, which has the id of the group.
      */
     public Membership inHistory(Digest other) {
-        return new Membership(chain, other, id, configuredAt, signatures);
+        return new Membership(chain, other, term, signatures);
     }
 
     public Digest history() {
@@ -91,19 +104,23 @@ public final class Membership {
         return Math.multiplyExact(configuration, 1L << COUNT_BITS) + countOf(id) + 1;
     }
 
-    /** Another membership of the group. It verifies nothing if the chain does not reach its configuration. */
+    /**
+     * Another membership of the group. It verifies nothing if the chain does not reach its configuration. It does not know
+     * which voters are skipped, so its {@link #leader} may be wrong.
+     */
     public Membership numbered(long otherId) {
-        return otherId == id ? this : new Membership(chain, history, otherId, 0, signatures);
+        return otherId == id ? this : new Membership(chain, history, Term.of(otherId), signatures);
     }
 
     Membership of(Roster roster) {
-        return new Membership(chain, history, roster.membership(), roster.configuredAt(), signatures);
+        return new Membership(
+                chain, history, new Term(roster.membership(), roster.configuredAt(), roster.skipped()), signatures);
     }
 
     /** The same membership, with the longer of two chains. */
     public Membership knowing(ConfigurationChain other) {
         return other.newest().number() > chain.newest().number()
-                ? new Membership(other, history, id, configuredAt, signatures)
+                ? new Membership(other, history, term, signatures)
                 : this;
     }
 
@@ -132,7 +149,7 @@ public final class Membership {
      */
     public boolean accepts(Certificate certificate, SignedKind kind) {
         long other = certificate.slot().membership();
-        return (configurationOf(other) >= configurationOf(id) || certificate.sequence() < configuredAt)
+        return (configurationOf(other) >= configurationOf(id) || certificate.sequence() < term.configuredAt())
                 && certificate.isValid(numbered(other), kind);
     }
 
@@ -153,9 +170,9 @@ public final class Membership {
         return size;
     }
 
-    /** The seat that leads: voter (membership count + regency) mod n (rule 17). */
+    /** The seat that leads. The voters that are not skipped take turns, by membership count plus regency (rules 17 and 21). */
     public int leader(long regency) {
-        return voters().get(Math.floorMod(countOf(id) + regency, size.n()));
+        return leaders.get(Math.floorMod(countOf(id) + regency, leaders.size()));
     }
 
     public Slot slot(long regency, long sequence) {

@@ -137,6 +137,12 @@ final class OrderState {
                 || nextRoster.filter(next -> next.holds(me, incarnation)).isPresent();
     }
 
+    /** Whether its key is a standby's, and the roster holds this incarnation. */
+    boolean isStandby() {
+        Configuration current = membership.configuration();
+        return current.isStandby(me) && current.seatOf(identity.id()) == me && roster.holds(me, incarnation);
+    }
+
     Digest incarnation() {
         return incarnation;
     }

@@ -271,6 +271,11 @@ public final class OrderingReplica {
         return state.takesPart();
     }
 
+    /** Whether it is a standby with a sound state, and could vote as the incarnation that it is. */
+    public boolean isStandingBy() {
+        return state.isStandby() && !state.isDiverged();
+    }
+
     /** Whether the group goes on without this replica as well as it can: another one leads, or none could. */
     public boolean hasHandedOver() {
         return state.membership.size().f() == 0 || !state.takesPart() || (!state.leads() && state.regencies.isSynced());

@@ -14,25 +14,28 @@ import org.kingcobra.bft.model.Digest;
  * @param firstSequence the first sequence that it decides; it ends where the next one begins
  * @param incarnations the nonce for each seat; {@link Digest#ZERO} for a first incarnation
  * @param configuredAt the first sequence of its configuration; 0 for the genesis
+ * @param skipped the voters that do not lead (rule 21)
  */
-public record Roster(long membership, long firstSequence, List<Digest> incarnations, long configuredAt) {
+public record Roster(
+        long membership, long firstSequence, List<Digest> incarnations, long configuredAt, List<Integer> skipped) {
     /** Stands in a seat whose holder has not joined yet. No incarnation has this nonce. */
     public static final Digest VACANT = Digest.of(ByteString.copyFromUtf8("kingcobra vacant seat"));
 
     public Roster {
         incarnations = ImmutableList.copyOf(incarnations);
+        skipped = ImmutableList.copyOf(skipped);
     }
 
     /** Before anything was executed. */
     public static Roster genesis(int replicas) {
-        return new Roster(0, 1, Collections.nCopies(replicas, Digest.ZERO), 0);
+        return new Roster(0, 1, Collections.nCopies(replicas, Digest.ZERO), 0, List.of());
     }
 
     /** The next roster, with a new incarnation in one seat. */
     public Roster replaced(int seat, Digest incarnation, long from) {
         List<Digest> changed = new ArrayList<>(incarnations);
         changed.set(seat, incarnation);
-        return new Roster(membership + 1, from, changed, configuredAt);
+        return new Roster(membership + 1, from, changed, configuredAt, skipped);
     }
 
     boolean holds(int seat, Digest incarnation) {

@@ -149,7 +149,15 @@ public record Boot(
     private static Boot begin(
             ReplicaLog log, Durability durability, ReplicaConfig parts, Digest nonce, List<String> repairs) {
         return new Boot(
-                Incarnation.amnesiac(parts.replica().membership().size().n(), nonce),
+                Incarnation.amnesiac(
+                        parts.replica()
+                                .membership()
+                                .chain()
+                                .numbered(0)
+                                .orElseThrow()
+                                .seats()
+                                .size(),
+                        nonce),
                 parts.newHost().get(),
                 durability == Durability.MEMORY ? Optional.empty() : Optional.of(log),
                 new WriteBarrier(log, durability),
@@ -254,7 +262,8 @@ public record Boot(
                     membership.nonces().stream()
                             .map(nonce -> nonce.isEmpty() ? Digest.ZERO : new Digest(nonce))
                             .toList(),
-                    membership.configuredAt());
+                    membership.configuredAt(),
+                    membership.skipped());
         }
     }
 }

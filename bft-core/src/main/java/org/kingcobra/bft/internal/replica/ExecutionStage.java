@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Roster;
+import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.replica.Boot.Rosters;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.StateTransfer;
@@ -37,6 +38,7 @@ final class ExecutionStage {
     private final StateTransfer transfer;
     private final Reconfiguring reconfiguring;
     private final Announcing announcing;
+    private final Accusing accusing;
     private final AnswerLog answers;
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
@@ -59,16 +61,19 @@ final class ExecutionStage {
         log.map(ReplicaLog::archive).ifPresent(host.archive()::keepIn);
         barrier = start.barrier();
         Replica self = parts.replica();
+        Validation validation = parts.validation().apply(() -> host);
         order = new OrderingReplica(
                 new Replica(self.membership().knowing(host.configurations()), self.seat(), self.identity()),
                 parts.order(),
-                parts.validation().apply(() -> host),
+                validation,
                 start.incarnation());
         transfer =
                 new StateTransfer(parts.replica().membership(), parts.replica().seat(), parts.transfer());
         reconfiguring = new Reconfiguring(parts, around, order, transfer);
         announcing = new Announcing(parts, around, order);
+        accusing = new Accusing(parts, around, order, validation);
         announcing.read(host);
+        accusing.read(host);
         answers = new AnswerLog(start.incarnation().records(), host.sequence(), barrier);
         checkpoints = new CheckpointStates(parts.transfer().chunkBytes());
         schedule = new CheckpointSchedule(parts.order(), host.pageBytes());
@@ -92,6 +97,10 @@ final class ExecutionStage {
 
     Reconfiguring reconfiguring() {
         return reconfiguring;
+    }
+
+    Accusing accusing() {
+        return accusing;
     }
 
     Announcing announcing() {
@@ -125,7 +134,11 @@ final class ExecutionStage {
     long nextWakeMicros() {
         return checkpoints.isBusy()
                 ? clock.nowMicros()
-                : Longs.min(transfer.nextWakeMicros(), reconfiguring.nextWakeMicros(), announcing.nextWakeMicros());
+                : Longs.min(
+                        transfer.nextWakeMicros(),
+                        reconfiguring.nextWakeMicros(),
+                        announcing.nextWakeMicros(),
+                        accusing.nextWakeMicros());
     }
 
     /** How many states of checkpoints it holds. */
@@ -190,6 +203,7 @@ final class ExecutionStage {
         log.ifPresent(ReplicaLog::writeSlice);
         reconfiguring.read(host);
         announcing.read(host);
+        accusing.read(host);
         boolean hasOrdered = Rosters.newestId(host) > before;
         Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
         events.add(new Event.Executed(sequence, ordered, execution.waitingOn()));
@@ -268,6 +282,7 @@ final class ExecutionStage {
             host = given;
             reconfiguring.read(host);
             announcing.read(host);
+            accusing.read(host);
             answers.restored();
             checkpoints.restored(state);
             scheduleAfter(state);

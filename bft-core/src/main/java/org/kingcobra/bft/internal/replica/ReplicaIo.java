@@ -68,7 +68,7 @@ public interface ReplicaIo {
     void diverged(long sequence);
 
     /**
-     * A REJOIN, an endorsement or an announcement is to be submitted to all replicas, this one included, under this replica's own key.
+     * A command for the host, such as a REJOIN, is to be submitted to all replicas, this one included, under this replica's own key.
      *
      * @param operation a number that the key has not used
      */

@@ -284,6 +284,11 @@ public final class ReplicaNode {
         return order.takesPart();
     }
 
+    /** Whether it is a standby that could replace a voter. */
+    public boolean isStandingBy() {
+        return order.isStandingBy() && hasArchive();
+    }
+
     /** Whether it would take part again if it crashed now and started from its disk: until then it counts against f, if it did before. */
     public boolean isSeatedForGood() {
         return order.takesPart() && !barrier.isStuck() && seatedAt.stream().anyMatch(barrier::isOnDisk) && hasArchive();
@@ -342,6 +347,7 @@ public final class ReplicaNode {
         stage.reconfiguring().endorse(host(), nowMicros);
         if (!isReplaying()) {
             stage.announcing().announce(host(), nowMicros);
+            stage.accusing().submit(host(), hasArchive(), nowMicros);
         }
         if (!order.takesPart()) {
             seatedAt = OptionalLong.empty();
@@ -415,6 +421,7 @@ public final class ReplicaNode {
         @Override
         public void report(Effect.Report effect) {
             around.report(effect.evidence());
+            stage.accusing().report(effect.evidence());
         }
     }
 }

@@ -246,7 +246,7 @@ final class BootWitness implements AutoCloseable {
     }
 
     synchronized void hear(int seat, LinkWitness answer) {
-        if (isPending()) {
+        if (isPending() && seat < member.genesis().size().n()) { // A standby is no witness.
             boolean isSame = answer.getFirstToken().equals(token());
             hasBootedBefore |= !isSame && isOwn(answer.getFirstToken());
             confirmations.put(seat, isSame && answer.getIsComplete());

@@ -119,7 +119,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     static Client connect(GroupConfig config, Identity identity, ClientOptions options) {
         checkArgument(
-                !config.genesis().replicas().contains(identity.id()),
+                !config.genesis().replicas().contains(identity.id())
+                        && !config.genesis().standbys().contains(identity.id()),
                 "expected an identity that is no replica of the group");
         ClientEndpoint endpoint = start(config, identity, Lane.CLIENT_LANE, Duration.ofMillis(options.timeoutMillis()));
         GroupClient client = endpoint.open(identity, options, endpoint.threads.room(), endpoint.session);
@@ -287,7 +288,14 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         Optional<Connection> link = transport.connection(seat, lane);
         if (report == null || link.isEmpty()) {
             return new SeatStatus(
-                    seat, holder.key(), address, holder.votes(), Optional.empty(), Optional.empty(), describe(seat));
+                    seat,
+                    holder.key(),
+                    address,
+                    holder.votes(),
+                    holder.isStandby(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    describe(seat));
         }
 
         SelfReport own = new SelfReport(
@@ -308,6 +316,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 holder.key(),
                 address,
                 holder.votes(),
+                holder.isStandby(),
                 Optional.of(compared.health(report)),
                 Optional.of(own),
                 "");

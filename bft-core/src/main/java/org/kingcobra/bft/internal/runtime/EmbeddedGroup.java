@@ -185,7 +185,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
 
     /** The client by which a replica sends its own commands. */
     GroupClient attachReplica(Identity identity) {
-        return attach(identity, 0, ClientOptions.DEFAULT, new Room(Long.MAX_VALUE));
+        return attach(identity, 0, ReplicaShell.OWN_CLIENT, new Room(Long.MAX_VALUE));
     }
 
     /** A client begins above the numbers of its key's closed clients, and so above the watermark that they leave. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.internal.execution.SignedReplies;
@@ -28,6 +29,7 @@ final class FaultLog {
 
     private final ClientId client;
     private final GroupAccess group;
+    private final Consumer<ReplicaFault> accuser;
     private final ListMultimap<FaultKey, ReplicaFault> faults = MultimapBuilder.treeKeys(
                     Comparator.comparing(FaultKey::replica).thenComparing(FaultKey::kind))
             .arrayListValues()
@@ -42,14 +44,21 @@ final class FaultLog {
 
     private long overloadLoggedNanos = System.nanoTime() - OVERLOAD_LOG_NANOS;
 
-    FaultLog(ClientId client, GroupAccess group) {
+    /** @param accuser gets each fault, outside this object's lock */
+    FaultLog(ClientId client, GroupAccess group, Consumer<ReplicaFault> accuser) {
+        this.accuser = accuser;
         this.client = client;
         this.group = group;
     }
 
     private record FaultKey(int replica, Kind kind) {}
 
-    synchronized void add(ReplicaFault fault) {
+    void add(ReplicaFault fault) {
+        keep(fault);
+        accuser.accept(fault);
+    }
+
+    private synchronized void keep(ReplicaFault fault) {
         long size = fault.evidence().size();
         for (ByteString other : fault.contradictedBy()) {
             size += other.size();

@@ -113,7 +113,7 @@ final class GroupClient implements Client, ReplySink {
         this.room = room;
 
         this.completions = new Completions(group, room);
-        this.faults = new FaultLog(identity.id(), group);
+        this.faults = new FaultLog(identity.id(), group, this::accuse);
         this.core = new ClientCore<>(new Io(), settings(), identity, numbering.instance(), numbering.firstNumber());
         this.driver = new ClientDriver(core, group, this::perform);
     }
@@ -158,6 +158,19 @@ final class GroupClient implements Client, ReplySink {
         public Awaited successor(Awaited caller, boolean isOnItsWay) {
             return new Awaited(new CompletableFuture<>(), isOnItsWay ? caller.bytes() : 0, false);
         }
+
+        @Override
+        public Awaited accuser() {
+            return new Awaited(new CompletableFuture<>(), 0, true);
+        }
+    }
+
+    private void accuse(ReplicaFault fault) {
+        driver.act(() -> {
+            if (isConnected) {
+                core.accuse(fault, nowMicros());
+            }
+        });
     }
 
     private void perform(ClientEffect<Awaited> effect) {

@@ -84,7 +84,11 @@ final class GroupFile {
                 .map(GroupFile::key)
                 .toList();
         int threshold = first.optionalText("threshold").map(GroupFile::number).orElse(authority.size());
-        Genesis genesis = new Genesis(bytes(first.text("nonce")), List.copyOf(keys.values()), authority, threshold);
+        Genesis genesis = new Genesis(bytes(first.text("nonce")), List.copyOf(keys.values()), authority, threshold)
+                .withStandbys(first.optionalText("standbys").stream()
+                        .flatMap(Splitter.on(' ')::splitToStream)
+                        .map(GroupFile::key)
+                        .toList());
         checkArgument(
                 bytes(all.text("group")).equals(genesis.groupId().bytes()),
                 "expected the genesis that the group id covers: restore the file");
@@ -154,6 +158,13 @@ final class GroupFile {
                 Maps.transformValues(
                         Configuration.first(config.genesis().replicas()).seats(),
                         holder -> hex(holder.key().key())));
+        if (!config.genesis().standbys().isEmpty()) {
+            first.put(
+                    "standbys",
+                    config.genesis().standbys().stream()
+                            .map(key -> hex(key.key()))
+                            .collect(Collectors.joining(" ")));
+        }
         Map<String, Object> rules = new LinkedHashMap<>();
         rules.put("window", config.rules().window());
         rules.put("checkpointInterval", config.rules().checkpointInterval());

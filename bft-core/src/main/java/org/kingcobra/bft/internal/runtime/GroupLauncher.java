@@ -22,6 +22,7 @@ import org.kingcobra.bft.internal.engine.OrderingEngine;
 import org.kingcobra.bft.internal.engine.OrderingEngine.EngineProvider;
 import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
@@ -35,12 +36,11 @@ public final class GroupLauncher implements Replicas.Launcher {
 
     /** Starts a group whose messages pass through a wrapper of its links. The simulator injects faults there. */
     public static ReplicaGroup embedded(int n, GroupOptions options, UnaryOperator<Links> wrapper, Mount... mounts) {
-        GroupSize size = new GroupSize(n);
-        List<Identity> identities = identities(size, options);
+        List<Identity> identities = identities(new GroupSize(n).n() + options.standbys(), options);
+        List<ClientId> keys = identities.stream().map(Identity::id).toList();
         Genesis genesis = new Genesis(
-                options.nonce().orElseGet(Identities::nonce),
-                identities.stream().map(Identity::id).toList(),
-                options.authority());
+                        options.nonce().orElseGet(Identities::nonce), keys.subList(0, n), options.authority())
+                .withStandbys(keys.subList(n, keys.size()));
         String engine = options.engine().orElse(SmartEngine.NAME);
         checkArgument(
                 options.authority().isEmpty()
@@ -136,14 +136,14 @@ public final class GroupLauncher implements Replicas.Launcher {
                 .toList();
     }
 
-    private static List<Identity> identities(GroupSize size, GroupOptions options) {
+    private static List<Identity> identities(int count, GroupOptions options) {
         if (options.replicas().isEmpty()) {
-            return Stream.generate(Identities::generate).limit(size.n()).toList();
+            return Stream.generate(Identities::generate).limit(count).toList();
         }
         checkArgument(
-                options.replicas().size() == size.n(),
+                options.replicas().size() == count,
                 "expected %s replica identities, got %s",
-                size.n(),
+                count,
                 options.replicas().size());
         return options.replicas();
     }

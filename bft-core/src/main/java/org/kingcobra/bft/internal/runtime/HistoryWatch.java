@@ -107,7 +107,7 @@ final class HistoryWatch implements Founding.Io {
     /** A peer sends its boot token on each new link. */
     synchronized void onToken(int peer, ByteString token) {
         tokens.put(peer, token);
-        founding.ifPresent(running -> {
+        founding.filter(running -> peer < member.genesis().size().n()).ifPresent(running -> {
             running.token(peer, token, ReplicaLoop.nowMicros());
             running.handle(new Event.Linked(peer), ReplicaLoop.nowMicros());
         });

@@ -28,6 +28,7 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
@@ -49,17 +50,20 @@ public final class NetworkLauncher implements Replicas.Networking {
     }
 
     @Override
-    public GroupConfig create(Path folder, List<Address> replicas, GroupConfig.Rules rules) {
+    public GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, GroupConfig.Rules rules) {
         List<Identity> keys = Stream.generate(Identities::generate)
-                .limit(new GroupSize(replicas.size()).n())
+                .limit((long) new GroupSize(replicas.size()).n() + standbys.size())
                 .toList();
         Identity authority = Identities.generate();
+        List<ClientId> ids = keys.stream().map(Identity::id).toList();
         Genesis genesis = new Genesis(
-                rules.commitIn(Identities.nonce()),
-                keys.stream().map(Identity::id).toList(),
-                Optional.of(authority.id()));
+                        rules.commitIn(Identities.nonce()),
+                        ids.subList(0, replicas.size()),
+                        Optional.of(authority.id()))
+                .withStandbys(ids.subList(replicas.size(), ids.size()));
         SortedMap<Integer, Address> addresses = new TreeMap<>();
-        replicas.forEach(address -> addresses.put(addresses.size(), address));
+        Stream.concat(replicas.stream(), standbys.stream())
+                .forEach(address -> addresses.put(addresses.size(), address));
         GroupConfig config = new GroupConfig(
                 genesis,
                 ConfigurationChain.of(genesis),

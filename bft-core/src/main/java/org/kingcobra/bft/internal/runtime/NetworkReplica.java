@@ -74,7 +74,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private static final Duration WITNESS_GRACE = Duration.ofSeconds(5);
 
     /** Its own commands never time out: one that was given up would hold the floor below a later REJOIN. */
-    private static final ClientOptions OWN_CLIENT = ClientOptions.DEFAULT.withTimeouts(250, Integer.MAX_VALUE);
+    private static final ClientOptions OWN_CLIENT = ReplicaShell.OWN_CLIENT.withTimeouts(250, Integer.MAX_VALUE);
 
     final ReplicaEndpoint endpoint;
     private final SmartReplica replica;

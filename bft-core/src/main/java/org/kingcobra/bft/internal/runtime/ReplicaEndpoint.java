@@ -114,15 +114,18 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         follow(chain, Maps.filterKeys(chain.newest().seats(), seat -> seat != replica.seat), transport);
     }
 
-    /** Whether its votes count, its versions are announced, the group has agreed on a time, and it has links to a quorum. */
+    /**
+     * Whether its votes count and its versions are announced, or it stands by. The group must also have agreed on a time, and
+     * the replica needs links to a quorum.
+     */
     boolean isReady(ReplicaNode node) {
         Configuration newest = configurations().newest();
         return node.order()
-                        .filter(order -> order.takesPart() && !order.isDiverged())
+                        .filter(order -> order.isStandingBy()
+                                || (order.takesPart() && !order.isDiverged() && node.isAnnounced()))
                         .isPresent()
                 && owner.isCleared()
                 && node.hasArchive()
-                && node.isAnnounced()
                 && node.host().agreedTimeMicros() > 0
                 && 1
                                 + transport.linkedSeats().stream()

@@ -110,7 +110,8 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         Membership membership =
                 Membership.first(setup.group().chain(), Ed25519.fastest()).inHistory(shell.replies.history());
         Supplier<ReplicaHost> newHost =
-                () -> ReplicaHost.upgradable(genesis, envelopes, setup.mounts(), setup.rules(), Ed25519.fastest());
+                () -> ReplicaHost.upgradable(genesis, envelopes, setup.mounts(), setup.rules(), Ed25519.fastest())
+                        .inHistory(membership.history());
 
         parts = new ReplicaConfig(
                 new Replica(membership, seat, shell.replies.identity()),

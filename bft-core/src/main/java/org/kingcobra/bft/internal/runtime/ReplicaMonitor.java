@@ -5,12 +5,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import java.util.logging.Level;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
@@ -66,6 +69,8 @@ final class ReplicaMonitor implements ReplicaMetrics {
             Collections.nCopies(HEADS_KEPT, ChainHead.NONE).toArray(ChainHead[]::new);
     private volatile ChainHead lastHead = ChainHead.NONE;
     private boolean isSplit;
+    private List<Integer> convictedVoters = List.of();
+    private Optional<String> advice = Optional.empty();
     private long executionMicros = NEVER;
     private Map<Integer, ClientId> keys = Map.of();
 
@@ -327,8 +332,32 @@ final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.LEADER, leader);
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
         Health complete = node.hasArchive() && node.isAnnounced() ? Health.READY : Health.LAGGING;
-        Health voting = order.takesPart() ? complete : Health.NOT_VOTING;
+        Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
+        Health voting = order.takesPart() ? complete : waiting;
+        follow(node.host().faultRecord());
         sample(order.membership().voters(), node.host().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
+    }
+
+    /** Logs each conviction and each new advice once. */
+    void follow(FaultRecord record) {
+        for (Conviction conviction : record.convictions()) {
+            if (conviction.number() > level(Level.CONVICTIONS)) {
+                set(Level.CONVICTIONS, conviction.number());
+                LOG.warn(
+                        "replica {} records that replica {} {}. Run 'kingcobra faults'",
+                        seat,
+                        conviction.replica(),
+                        conviction.describeOffence());
+            }
+        }
+        convictedVoters = record.convictedVoters();
+        set(Level.CONVICTED_VOTERS, convictedVoters.size());
+        set(Level.STANDBYS, record.standbys().size());
+        set(Level.REPLACEMENTS_LEFT, record.replacementsLeft());
+        if (!record.advice().equals(advice)) {
+            advice = record.advice();
+            advice.ifPresent(text -> LOG.warn("replica {}: {}", seat, text));
+        }
     }
 
     /** Compares this replica with the group. {@code own} is its health by its own state alone. */
@@ -351,7 +380,10 @@ final class ReplicaMonitor implements ReplicaMetrics {
             seats.values().forEach(progress -> progress.chase(groupSequence, nowMicros));
             found = self.levelMicros >= sinceMicros ? own : Health.LAGGING;
         }
+        List<SeatProgress> convicted =
+                convictedVoters.stream().map(this::progress).toList();
         long sound = heard.stream()
+                .filter(voter -> !convicted.contains(voter))
                 .filter(voter -> voter.levelMicros >= sinceMicros || voter.executed >= groupSequence)
                 .filter(voter -> voter == self ? own == Health.READY : voter.conduct.get(Conduct.PROOF.ordinal()) == 0)
                 .count();

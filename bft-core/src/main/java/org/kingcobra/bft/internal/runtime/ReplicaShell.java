@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
@@ -18,12 +19,22 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One running replica of any engine, embedded or on the network. Safe to use from any thread. */
 abstract class ReplicaShell {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaShell.class);
+
+    /** The options of a replica's own client. The group takes only small envelopes from a replica. */
+    static final ClientOptions OWN_CLIENT = new ClientOptions(
+            ClientOptions.DEFAULT.envelopesInFlight(),
+            Limits.REPLICA_ENVELOPE_OPERATIONS_MAX,
+            Limits.REPLICA_ENVELOPE_BYTES_MAX - Limits.ENVELOPE_OVERHEAD_BYTES,
+            0,
+            ClientOptions.DEFAULT.retryMillis(),
+            ClientOptions.DEFAULT.timeoutMillis());
 
     /** Who it is. */
     record Member(Genesis genesis, int seat, Identity identity) {}

@@ -255,7 +255,7 @@ final class SmartReplica extends ReplicaShell {
 
     @Override
     boolean isReady() {
-        return isRunning() && run().look(node -> node.isSeatedForGood() && node.isAnnounced());
+        return isRunning() && run().look(node -> node.isStandingBy() || (node.isSeatedForGood() && node.isAnnounced()));
     }
 
     /** Ends its thread in good order. */

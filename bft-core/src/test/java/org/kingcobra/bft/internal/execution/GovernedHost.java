@@ -39,8 +39,18 @@ final class GovernedHost {
             Digest.ZERO.bytes(), KEYS.stream().limit(4).map(Identity::id).toList(), Optional.of(AUTHORITY.id()));
     static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
-    ReplicaHost host = fresh();
+    ReplicaHost host;
+    private final Genesis genesis;
     private long operation;
+
+    GovernedHost() {
+        this(GENESIS);
+    }
+
+    GovernedHost(Genesis genesis) {
+        this.genesis = genesis;
+        this.host = fresh();
+    }
 
     /** A command deposits one unit for the key that is its payload. */
     private record Deposits(ReplicatedMap<ClientId, Long> held) implements Service {
@@ -57,9 +67,13 @@ final class GovernedHost {
         }
     }
 
-    private static ReplicaHost fresh() {
+    private ReplicaHost fresh() {
         Mount deposits = new Mount(1, "deposits", space -> new Deposits(space.map("held", Codec.CLIENT, Codec.LONG)));
-        return new ReplicaHost(GENESIS, CHECK, List.of(deposits), new HostRules(WINDOW, 10));
+        return new ReplicaHost(
+                genesis,
+                new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()),
+                List.of(deposits),
+                new HostRules(WINDOW, 10));
     }
 
     void transferState() throws MalformedStateException {
@@ -70,7 +84,7 @@ final class GovernedHost {
 
     ByteString envelope(Identity sender, int tag, ByteString payload) {
         operation++;
-        return new EnvelopeSigner(GENESIS.groupId(), sender)
+        return new EnvelopeSigner(genesis.groupId(), sender)
                 .sign(operation, operation, List.of(new RequestedOperation(tag, payload)));
     }
 

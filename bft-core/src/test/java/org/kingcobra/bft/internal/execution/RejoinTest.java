@@ -80,9 +80,9 @@ class RejoinTest {
 
     @Test
     void aNewIncarnationIsAMemberAWindowLater() {
-        assertEquals(new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0), host.membership());
+        assertEquals(new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()), host.membership());
         assertEquals(HostStatus.DONE.code(), rejoin(REPLICAS.get(2), SECOND));
-        MembershipChange next = new MembershipChange(1, 4, List.of(FIRST, FIRST, SECOND, FIRST), 0);
+        MembershipChange next = new MembershipChange(1, 4, List.of(FIRST, FIRST, SECOND, FIRST), 0, List.of());
         assertEquals(0, host.membership().id());
         assertEquals(Optional.of(next), host.nextMembership());
         idleUpTo(3);

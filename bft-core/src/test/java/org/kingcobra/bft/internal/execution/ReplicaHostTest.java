@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
@@ -20,10 +22,12 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.internal.execution.HostState.EventNumbers;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.IntColumn;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
@@ -114,11 +118,22 @@ class ReplicaHostTest {
         ByteString envelope = envelope(1, 1, "buy milk");
         byte[] forged = envelope.toByteArray();
         forged[forged.length - 1] ^= 1;
-        var rootsBefore = harness.stateRoots();
+        var stateBefore = stateBesideTheChain();
         var headBefore = harness.chainHead();
         assertEquals(List.of(), harness.order(ByteString.copyFrom(forged)));
-        assertEquals(rootsBefore, harness.stateRoots());
+        assertEquals(stateBefore, stateBesideTheChain());
         assertNotEquals(headBefore, harness.chainHead());
+    }
+
+    /** The digests of all pages. Each batch leaves the fingerprint of its chain head, so that collection is left out. */
+    private Map<String, List<Digest>> stateBesideTheChain() {
+        Map<String, List<Digest>> digests = new TreeMap<>();
+        harness.snapshot()
+                .byCollection()
+                .forEach((name, pages) ->
+                        digests.put(name, pages.stream().map(Page::digest).toList()));
+        digests.keySet().removeIf(name -> name.endsWith(BatchFingerprints.COLLECTION));
+        return digests;
     }
 
     @Test

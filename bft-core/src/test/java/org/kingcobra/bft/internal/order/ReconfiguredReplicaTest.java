@@ -31,7 +31,7 @@ class ReconfiguredReplicaTest {
                 ChainLink.unsigned(chain.newest().with(4, new SeatHolder(NEW.id(), "", votes))))));
         scene.decides(1, Scene.ONE);
         scene.happens(new Event.Executed(
-                1, Optional.of(new Roster(ID, 3, Collections.nCopies(5, Digest.ZERO), 3)), List.of()));
+                1, Optional.of(new Roster(ID, 3, Collections.nCopies(5, Digest.ZERO), 3, List.of())), List.of()));
         scene.goesTo(2, Digest.ZERO);
         return scene;
     }
@@ -95,7 +95,7 @@ class ReconfiguredReplicaTest {
         learn(scene, now -> now.with(3, new SeatHolder(NEW.id(), "", true)));
         scene.decides(1, Scene.ONE);
         scene.happens(new Event.Executed(
-                1, Optional.of(new Roster(ID, 3, Collections.nCopies(4, Digest.ZERO), 3)), List.of()));
+                1, Optional.of(new Roster(ID, 3, Collections.nCopies(4, Digest.ZERO), 3, List.of())), List.of()));
         scene.goesTo(2, Digest.ZERO);
         scene.hear(0, new Message.VoteMessage(Scene.vote(0, SignedKind.WRITE, slot, empty)));
         Vote invalid = Scene.MEMBERSHIP.sign(2, NEW, SignedKind.WRITE, slot, empty);

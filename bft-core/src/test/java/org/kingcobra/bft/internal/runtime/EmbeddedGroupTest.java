@@ -94,7 +94,8 @@ class EmbeddedGroupTest {
                 usual.nonce(),
                 usual.replicas(),
                 usual.folder(),
-                usual.authority());
+                usual.authority(),
+                usual.standbys());
         var silent = FaultyAnswers.links((replica, leaf) -> stuck.get() ? ByteString.EMPTY : leaf);
         try (ReplicaGroup group = GroupLauncher.embedded(1, options, silent, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {

@@ -21,7 +21,7 @@ class FaultLogTest {
     private static final ByteString NONSENSE = ByteString.copyFromUtf8("no answer at all");
     private static final SignedReply HONEST = Replies.signed(1, 7, Replies.reply(ALICE, 1, "done"));
 
-    private final FaultLog faults = new FaultLog(ALICE, new FakeGroup());
+    private final FaultLog faults = new FaultLog(ALICE, new FakeGroup(), fault -> {});
 
     @Test
     void signedNonsenseConvincesStrangers() {

@@ -15,6 +15,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
 import org.kingcobra.bft.model.Identity;
 
@@ -22,7 +23,15 @@ import org.kingcobra.bft.model.Identity;
 class GroupClientFaultsTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
 
-    private final GroupClient client = new FakeGroup().client(ClientOptions.DEFAULT, ALICE, new Room(64 << 20));
+    private final FakeGroup group = new FakeGroup();
+    private final GroupClient client = group.client(ClientOptions.DEFAULT, ALICE, new Room(64 << 20));
+
+    private long accusations() {
+        return group.envelopes().stream()
+                .flatMap(envelope -> envelope.operations().stream())
+                .filter(operation -> operation.service() == HostCommands.TAG)
+                .count();
+    }
 
     @Test
     void answersToSomebodyElseAreNotMine() {
@@ -41,6 +50,7 @@ class GroupClientFaultsTest {
         assertEquals("mine", reply.join().text());
         assertEquals(4, client.faults().size());
         assertTrue(client.faults().stream().noneMatch(ReplicaFault::isProof), "he could have passed them on");
+        assertEquals(0, accusations());
     }
 
     @Test
@@ -60,6 +70,7 @@ class GroupClientFaultsTest {
                 client.faults().stream().map(ReplicaFault::kind).collect(Collectors.toSet()));
         assertTrue(client.faults().size() <= FaultLog.FAULTS_OF_A_KIND_MAX + 1);
         assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == 0));
+        assertEquals(1, accusations());
     }
 
     @Test
@@ -68,14 +79,18 @@ class GroupClientFaultsTest {
         for (int i = 1; i <= lies; i++) {
             CompletableFuture<Reply> reply = client.submit(1, ByteString.EMPTY);
             int liar = i == lies ? 3 : 0;
-            client.receive(liar, Replies.signed(liar, i, Replies.reply(ALICE.id(), i, "lie")));
-            client.receive(1, Replies.signed(1, i, Replies.reply(ALICE.id(), i, "truth")));
-            client.receive(2, Replies.signed(2, i, Replies.reply(ALICE.id(), i, "truth")));
+            long number = group.envelopes()
+                    .get(group.submitted.size() - 1)
+                    .firstOperation(); // An accusation takes a number too.
+            client.receive(liar, Replies.signed(liar, i, Replies.reply(ALICE.id(), number, "lie")));
+            client.receive(1, Replies.signed(1, i, Replies.reply(ALICE.id(), number, "truth")));
+            client.receive(2, Replies.signed(2, i, Replies.reply(ALICE.id(), number, "truth")));
             assertEquals("truth", reply.join().text());
         }
         assertEquals(
                 1,
                 client.faults().stream().filter(fault -> fault.replica() == 3).count());
         assertEquals(lies, client.faults().size());
+        assertEquals(2, accusations(), "one for each key");
     }
 }

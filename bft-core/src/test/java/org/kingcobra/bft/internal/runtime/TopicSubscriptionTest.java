@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 class TopicSubscriptionTest {
     private final FakeGroup group = new FakeGroup();
     private final List<TopicEvent> heard = new ArrayList<>();
-    private final FaultLog faults = new FaultLog(Replies.REPLICAS.get(0).id(), group);
+    private final FaultLog faults = new FaultLog(Replies.REPLICAS.get(0).id(), group, fault -> {});
     private final TopicSubscription subscription = new TopicSubscription("news", this::hear, group, faults);
 
     private void hear(TopicEvent event) {

@@ -1,0 +1,214 @@
+package org.kingcobra.cli.group;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "faults",
+        description = "Lists the replicas that the group has convicted: who, what, when, and the evidence.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class ConvictionsCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private GroupFileOptions group;
+
+    @Mixin
+    private ReaderOptions reader;
+
+    @Option(names = "--json", description = "prints one JSON object, with the evidence in Base64")
+    private boolean isJson;
+
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for the group (default: 60)")
+    private int timeoutSeconds = 60;
+
+    @Option(
+            names = "--proofs",
+            paramLabel = "FOLDER",
+            description = "writes conviction-N.cbor there for each conviction, which 'kingcobra verify' checks")
+    private Optional<Path> proofs = Optional.empty();
+
+    @Override
+    public Integer call() throws UsageException, IOException {
+        if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
+            throw new UsageException("expected a --timeout of 1 to 86400 seconds, got " + timeoutSeconds);
+        }
+        GroupConfig config = group.load();
+        try (Client client = reader.connect(config, Duration.ofSeconds(timeoutSeconds))) {
+            FaultRecord record = FaultRecord.read(client);
+            Map<Conviction, ByteString> evidence = new LinkedHashMap<>();
+            record.convictions().forEach(each -> evidence.put(each, FaultRecord.readEvidence(client, each)));
+            if (proofs.isPresent()) {
+                writeProofs(proofs.get(), client, record, new GroupAuthority(client).chain(config.chain()));
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            out.print(isJson ? json(record, evidence) : text(record, evidence));
+            return record.convictedVoters().isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        }
+    }
+
+    private void writeProofs(Path folder, Client client, FaultRecord record, ConfigurationChain chain)
+            throws UsageException {
+        try {
+            Files.createDirectories(folder);
+        } catch (IOException e) {
+            throw new UsageException("expected a folder that can be written, got " + SafeText.of(folder.toString()));
+        }
+        for (Conviction conviction : record.convictions()) {
+            Path file = folder.resolve("conviction-" + conviction.number() + ProofFile.EXTENSION);
+            OutputFile.write(file, ProofFile.fetch(client, conviction, chain).toByteArray());
+            spec.commandLine().getErr().println(SafeText.line("kingcobra: wrote " + file));
+        }
+    }
+
+    private static String text(FaultRecord record, Map<Conviction, ByteString> evidence) {
+        StringBuilder text = new StringBuilder(evidence.isEmpty() ? "No replica has been convicted.\n" : "");
+        evidence.forEach((conviction, bytes) -> text.append(String.join(
+                "\n",
+                "conviction " + conviction.number() + ": " + summary(record, conviction),
+                "  key       " + hex(conviction.key()),
+                "  when      " + conviction.time() + ", in batch " + conviction.sequence(),
+                "  accuser   " + accuser(record, conviction.accuser()),
+                "  evidence  " + ground(conviction) + "; " + bytes.size() + " bytes, SHA-256 "
+                        + Digest.of(bytes).abbreviated(),
+                "")));
+        record.advice().ifPresent(advice -> text.append(advice).append('\n'));
+        return text.toString();
+    }
+
+    /** One line: the replica, its offence and the consequence. */
+    static String summary(FaultRecord record, Conviction conviction) {
+        return SafeText.line("replica " + conviction.replica() + " " + conviction.describeOffence() + "; "
+                + outcome(record, conviction));
+    }
+
+    private static String outcome(FaultRecord record, Conviction conviction) {
+        Optional<FaultRecord.Entry> member = member(record, conviction.key());
+        if (conviction.lift().isPresent()) {
+            Conviction.Lift lift = conviction.lift().get();
+            return "lifted at " + lift.time() + ": " + lift.reason();
+        } else if (member.isEmpty()) {
+            return conviction
+                    .replacedBy()
+                    .map(id -> "replaced by standby " + id)
+                    .orElse("removed by the authority");
+        }
+        return member.get().isSkipped() ? "skipped as leader" : "still a member";
+    }
+
+    private static Optional<FaultRecord.Entry> member(FaultRecord record, ClientId key) {
+        return record.replicas().stream().filter(each -> each.key().equals(key)).findFirst();
+    }
+
+    private static String accuser(FaultRecord record, ClientId key) {
+        return member(record, key).map(each -> "replica " + each.id() + ", ").orElse("") + "key " + key.abbreviated();
+    }
+
+    private static String ground(Conviction conviction) {
+        return switch (conviction.offence()) {
+            case CONTRADICTS_ITS_BATCH -> "its signed reply, which the group's own history refutes";
+            case SIGNED_NONSENSE -> "its signed reply";
+            case PROPOSED_A_FORGERY -> "its signed proposal";
+            default -> "two of its signed messages, which contradict each other";
+        };
+    }
+
+    private static String json(FaultRecord record, Map<Conviction, ByteString> evidence) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+            json.writeStartObject();
+            json.writeArrayFieldStart("replicas");
+            for (FaultRecord.Entry replica : record.replicas()) {
+                json.writeStartObject();
+                json.writeNumberField("id", replica.id());
+                json.writeStringField("key", hex(replica.key()));
+                json.writeStringField("role", replica.role().name().toLowerCase(Locale.ROOT));
+                json.writeBooleanField("convicted", replica.isConvicted());
+                json.writeBooleanField("skipped", replica.isSkipped());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+            json.writeArrayFieldStart("convictions");
+            for (Map.Entry<Conviction, ByteString> each : evidence.entrySet()) {
+                write(json, each.getKey(), each.getValue());
+            }
+            json.writeEndArray();
+            json.writeNumberField("replacementsLeft", record.replacementsLeft());
+            json.writeObjectField("advice", record.advice().orElse(null));
+            json.writeEndObject();
+        }
+        return text + "\n";
+    }
+
+    private static void write(JsonGenerator json, Conviction conviction, ByteString evidence) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("number", conviction.number());
+        json.writeNumberField("replica", conviction.replica());
+        json.writeStringField("key", hex(conviction.key()));
+        json.writeStringField("offence", conviction.offence().name());
+        json.writeNumberField("offenceBatch", conviction.offenceSequence());
+        json.writeStringField("accuser", hex(conviction.accuser()));
+        json.writeNumberField("batch", conviction.sequence());
+        json.writeStringField("time", conviction.time().toString());
+        json.writeObjectField("replacedBy", conviction.replacedBy().orElse(null));
+        json.writeFieldName("lift");
+        if (conviction.lift().isPresent()) {
+            json.writeStartObject();
+            json.writeNumberField("batch", conviction.lift().get().sequence());
+            json.writeStringField("time", conviction.lift().get().time().toString());
+            json.writeStringField("reason", conviction.lift().get().reason());
+            json.writeEndObject();
+        } else {
+            json.writeNull();
+        }
+        json.writeBinaryField("evidence", evidence.toByteArray());
+        json.writeEndObject();
+    }
+
+    private static String hex(ClientId key) {
+        return HexFormat.of().formatHex(key.key().toByteArray());
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new ConvictionsCommand();
+        }
+    }
+}

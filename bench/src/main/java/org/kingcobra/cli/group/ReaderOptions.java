@@ -1,0 +1,40 @@
+package org.kingcobra.cli.group;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine.Option;
+
+/** The key with which a command reads the group's state. */
+final class ReaderOptions {
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "reads with the key NAME.p12; a group that serves only listed clients needs that")
+    private Optional<String> name = Optional.empty();
+
+    /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */
+    Client connect(GroupConfig config, Duration timeout) throws UsageException {
+        Identity identity =
+                GroupFileOptions.checked(() -> name.map(config::identity).orElseGet(Identities::generate));
+        Client client = Clients.connect(
+                config,
+                identity,
+                ClientOptions.DEFAULT.withTimeouts(
+                        ClientOptions.DEFAULT.retryMillis(), Math.toIntExact(timeout.toMillis())));
+        try {
+            client.awaitConnected();
+            return client;
+        } catch (ClientException e) {
+            client.close();
+            throw e;
+        }
+    }
+}

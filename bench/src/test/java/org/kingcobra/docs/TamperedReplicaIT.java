@@ -1,0 +1,145 @@
+package org.kingcobra.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.shop.Inventory.Restock;
+
+/** Runs the README's section on a faulty replica in a shell, with one process for each replica. Only the ports differ. */
+class TamperedReplicaIT {
+    private static final String PRINTS = "# prints ";
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    @TempDir
+    private Path folder;
+
+    private final List<Process> shells = new ArrayList<>();
+
+    private static List<String> commands() throws IOException {
+        List<String> section = Files.readAllLines(Path.of("../README.md")).stream()
+                .dropWhile(line -> !line.equals("## Catch a faulty replica"))
+                .takeWhile(line -> !line.isEmpty())
+                .toList();
+        assertTrue(section.size() <= 12, section::toString);
+        return section.subList(section.indexOf("```sh") + 1, section.indexOf("```"));
+    }
+
+    /** Runs the lines, and leaves their background jobs running. */
+    private void type(List<String> lines) throws IOException {
+        Path launcher = Files.writeString(
+                folder.resolve("kingcobra"),
+                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.cli.KingCobra \"$@\"\n");
+        assertTrue(launcher.toFile().setExecutable(true));
+        String script = String.join("\n", lines).replace("--port 7410", "--hosts " + FreeHosts.of(5));
+        ProcessBuilder builder = new ProcessBuilder(
+                        "bash", "-ec", "trap 'kill $(jobs -p); wait' EXIT\n" + script + "\ntouch typed; read -r unused")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("output").toFile());
+        builder.environment()
+                .putAll(Map.of(
+                        "JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "CLASSPATH",
+                        System.getProperty("java.class.path")));
+        Process shell = builder.start();
+        shells.add(shell);
+        Awaitility.await().atMost(PATIENCE).until(() -> !shell.isAlive() || Files.exists(folder.resolve("typed")));
+        assertTrue(shell.isAlive(), output());
+    }
+
+    private String output() throws IOException {
+        return Files.readString(folder.resolve("output"));
+    }
+
+    @AfterEach
+    void stopTheProcesses() throws InterruptedException {
+        for (Process shell : shells) {
+            shell.descendants().forEach(ProcessHandle::destroyForcibly);
+            assertTrue(shell.destroyForcibly().waitFor(1, TimeUnit.MINUTES));
+        }
+    }
+
+    private CommandRun run(String command, String... options) {
+        List<String> words = new ArrayList<>(List.of(command, "--config", config().toString()));
+        words.addAll(List.of(options));
+        return CommandRun.of(words.toArray(String[]::new));
+    }
+
+    private Path config() {
+        return folder.resolve("shop/group.yaml");
+    }
+
+    @Test
+    void theReadmeConvictsAndReplacesTheTamperedReplica() throws IOException {
+        type(commands());
+        String output = output();
+        List<String> shown = commands().stream()
+                .filter(line -> line.contains(PRINTS))
+                .flatMap(line ->
+                        List.of(line.substring(line.indexOf(PRINTS) + PRINTS.length())
+                                        .split("\\.\\.\\.", -1))
+                                .stream())
+                .toList();
+        assertTrue(shown.size() >= 4);
+        shown.forEach(expected -> assertTrue(output.contains(expected.strip()), expected + " is not in " + output));
+
+        assertEquals(0, run("reconfigure", "clients", "listed").status());
+        assertEquals(1, run("faults").status());
+        CommandRun faults = run("faults", "--json", "--as", "authority");
+        assertEquals(0, faults.status(), faults::toString);
+        assertTrue(
+                faults.out().contains("\"replica\":3,") && faults.out().contains("\"replacedBy\":4,"),
+                faults::toString);
+        CommandRun status = run("status", "--as", "authority", "--timeout-ms", "60000");
+        assertTrue(status.out().contains("replaced by standby 4"), status::toString);
+        assertTrue(run("reconfigure", "lift", "0", "no reason").err().contains("not convicted"));
+    }
+
+    /** One client works without a pause until the standby votes. The test prints how long each step took. */
+    @Test
+    @Tag("nightly")
+    void noOperationFailsWhileTheTamperedReplicaIsReplaced() throws IOException {
+        type(commands().subList(0, 3));
+        Awaitility.await().atMost(PATIENCE).until(() -> run("status").out().contains("5 of 5 ready"));
+        GroupConfig config = GroupConfig.load(config());
+        try (Client alice = Clients.connect(config, config.identity("alice"), ClientOptions.DEFAULT)) {
+            alice.awaitConnected();
+            long startNanos = System.nanoTime();
+            long namedNanos = 0;
+            long operations = 0;
+            do {
+                assertTrue(System.nanoTime() - startNanos < PATIENCE.toNanos(), "the replica is not replaced");
+                assertEquals(++operations, alice.call(new Restock("tea", 1)).free());
+                if (namedNanos == 0 && !FaultRecord.read(alice).convictions().isEmpty()) {
+                    assertTrue(run("faults").out().contains("replica 3 signed false results"));
+                    namedNanos = System.nanoTime();
+                }
+            } while (namedNanos == 0 || !new GroupAuthority(alice).seating().isVoting(4));
+            System.out.printf(
+                    "after the first false reply: named by 'faults' in %.1f s, replaced in %.1f s; %d operations, none failed%n",
+                    (namedNanos - startNanos) / 1e9, (System.nanoTime() - startNanos) / 1e9, operations);
+        }
+    }
+}

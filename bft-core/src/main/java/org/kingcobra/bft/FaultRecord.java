@@ -1,0 +1,117 @@
+package org.kingcobra.bft;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.schema.RecordCodec;
+
+/**
+ * The group's replicated record of its replicas and their convictions (docs/how-to/catch-a-faulty-node.md). Replicas and
+ * clients submit their proofs by themselves, so a program only reads it.
+ *
+ * @param replicas the members of the newest configuration, by ascending id
+ * @param convictions oldest first, lifted ones included. The group keeps {@value #CONVICTIONS_MAX}
+ * @param replacementsLeft how many more convicted voters a standby may replace before the authority must resume that
+ */
+public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, int replacementsLeft) {
+    /** Beyond this number the group drops the oldest conviction that has no effect any more. */
+    public static final int CONVICTIONS_MAX = 256;
+
+    /** The part that a replica plays. */
+    public enum Role {
+        VOTER,
+        /** It votes when it has caught up. */
+        LEARNER,
+        /** It follows the group, and votes when it replaces a convicted voter. */
+        STANDBY
+    }
+
+    /**
+     * One replica of the newest configuration.
+     *
+     * @param isConvicted whether its key has a conviction that was not lifted
+     * @param isSkipped whether the rotation of leaders leaves it out. At most f voters are skipped
+     */
+    public record Entry(int id, ClientId key, Role role, boolean isConvicted, boolean isSkipped) {}
+
+    public FaultRecord {
+        replicas = List.copyOf(replicas);
+        convictions = List.copyOf(convictions);
+    }
+
+    /**
+     * Reads the record. The read is linearizable, and at least f+1 replicas have given this answer.
+     *
+     * @throws ClientException as {@link Client#read(int, ByteString)} does
+     * @throws RefusedException if the group does not serve the client
+     */
+    public static FaultRecord read(Client client) {
+        return Answer.of(
+                        client.read(AuthorityCommands.TAG, AuthorityCommands.faultRecord()),
+                        RecordCodec.of(FaultRecord.class))
+                .orThrow();
+    }
+
+    /**
+     * Reads the evidence of a conviction, as {@link ReplicaFault#evidence()} holds it. A long reply has lost its result
+     * and keeps the signed root. The result is empty if the group has dropped the conviction.
+     *
+     * @throws ClientException as {@link Client#read(int, ByteString)} does
+     */
+    public static ByteString readEvidence(Client client, Conviction conviction) {
+        return client.read(AuthorityCommands.TAG, AuthorityCommands.evidenceOf(conviction.number()))
+                .orThrow()
+                .result();
+    }
+
+    /** n, f and Q of the voters. */
+    public GroupSize size() {
+        return new GroupSize(
+                (int) replicas.stream().filter(each -> each.role == Role.VOTER).count());
+    }
+
+    /** The ids of the voters that are convicted. Each counts against f. */
+    public List<Integer> convictedVoters() {
+        return ids(Role.VOTER, true);
+    }
+
+    /** The ids of the standbys that are not convicted. The record does not know whether they run. */
+    public List<Integer> standbys() {
+        return ids(Role.STANDBY, false);
+    }
+
+    private List<Integer> ids(Role role, boolean isConvicted) {
+        return replicas.stream()
+                .filter(each -> each.role == role && each.isConvicted == isConvicted)
+                .map(Entry::id)
+                .toList();
+    }
+
+    /** The situation and the operator's next step, in a few sentences. It is empty while no voter is convicted. */
+    public Optional<String> advice() {
+        List<Integer> convicted = convictedVoters();
+        if (convicted.isEmpty()) {
+            return Optional.empty();
+        }
+        String subject = "Convicted voters: " + convicted + ". ";
+        boolean hasReplaced =
+                convictions.stream().anyMatch(each -> each.replacedBy().isPresent());
+        int f = size().f();
+        if (convicted.size() > f || (replacementsLeft == 0 && hasReplaced)) {
+            return Optional.of(
+                    subject + "More than f = " + f + " replicas have been convicted, so a service is probably"
+                            + " not deterministic. The group skips only " + f + " as leader, and replaces "
+                            + (replacementsLeft == 0 ? "no more" : "at most " + replacementsLeft + " more")
+                            + ". Check the services first. Then run 'kingcobra reconfigure lift ID REASON' for each sound"
+                            + " replica, and 'kingcobra reconfigure resume' to let standbys replace the others.");
+        } else if (standbys().isEmpty()) {
+            return Optional.of(subject + "The group has no standby. Run 'kingcobra reconfigure replace',"
+                    + " or 'lift' if the cause is mended.");
+        }
+        return Optional.of(subject + "One of the standbys " + standbys()
+                + " takes over when it has caught up. If that does not happen, check that they run.");
+    }
+}

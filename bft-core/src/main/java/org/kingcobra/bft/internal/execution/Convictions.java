@@ -1,0 +1,261 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.ReplicaFault.Kind;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.wire.AccusationProto;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.LiftProto;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.Wire;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.WorkMeter;
+
+/** Judges accusations against replicas, and keeps the convictions as replicated state (rule 20). */
+final class Convictions {
+    static final Set<String> COLLECTIONS = Set.of("convictions", "conviction-evidence", BatchFingerprints.COLLECTION);
+
+    /** Three signature checks. Each byte of the evidence costs a further step. */
+    private static final long ACCUSATION_STEPS = 1 << 15;
+
+    /** The offence that an accusation proves. */
+    record Charge(int replica, ClientId key, Kind offence, long sequence, ByteString evidence) {}
+
+    final BatchFingerprints batches;
+
+    private final Configurations configurations;
+    private final WorkMeter work;
+    private final ReplicatedMap<Long, Conviction> byNumber;
+    private final ReplicatedMap<Long, ByteString> evidence;
+
+    /** It is equal at all replicas that order together, so it needs no place in the state. */
+    private Digest history;
+
+    Convictions(StateSpace space, Configurations configurations) {
+        this.configurations = configurations;
+        this.work = space.work();
+        this.batches = new BatchFingerprints(space);
+        this.byNumber = space.map("convictions", Codec.LONG, RecordCodec.of(Conviction.class));
+        this.evidence = space.map("conviction-evidence", Codec.LONG, Codec.BYTES);
+        this.history = configurations.chain().groupId();
+    }
+
+    void enter(Digest known) {
+        history = known;
+    }
+
+    /** On ACCUSE, if the evidence proves a new offence of a member: record the conviction. A refusal has no consequence. */
+    Reply accuse(Ordered command, AccusationProto accusation, SignatureCheck signatures) {
+        work.spend(ACCUSATION_STEPS + Math.min(accusation.getSerializedSize(), Limits.ACCUSATION_BYTES_MAX));
+        return judge(accusation, command.sequence() - 1, signatures)
+                .match(
+                        charge -> convict(command, charge),
+                        reason -> Reply.refused(HostStatus.ACCUSATION_REFUSED, reason));
+    }
+
+    /**
+     * The charge, or the reason for a refusal. This changes nothing.
+     *
+     * @param executed the last complete batch
+     */
+    Decoded<Charge> judge(AccusationProto accusation, long executed, SignatureCheck signatures) {
+        if (accusation.getSerializedSize() > Limits.ACCUSATION_BYTES_MAX) {
+            return Decoded.invalid("expected evidence of at most " + Limits.ACCUSATION_BYTES_MAX + " bytes");
+        }
+        Decoded<Charge> charge = accusation.hasReply()
+                ? judgeReply(accusation.getReply(), executed, signatures)
+                : judgeVotes(accusation.getVotes(), signatures);
+        return charge.match(this::unlessSettled, Decoded::invalid);
+    }
+
+    private Decoded<Charge> judgeVotes(ByteString bytes, SignatureCheck signatures) {
+        ConfigurationChain chain = configurations.chain();
+        if (!MessageCodec.historyOf(bytes, chain.groupId()).equals(Optional.of(history))) {
+            return Decoded.invalid("expected votes of this history");
+        }
+        Optional<ClientId> key = HostValidation.convicted(bytes, chain, signatures);
+        if (key.isEmpty()) {
+            return Decoded.invalid("expected signed votes that no correct replica casts");
+        }
+        Evidence votes = MessageCodec.decodeEvidence(bytes).orElseThrow();
+        return Decoded.valid(new Charge(
+                votes.accused(),
+                key.get(),
+                HostValidation.kindOf(votes),
+                votes.slot().sequence(),
+                bytes));
+    }
+
+    /** Only the group's own history refutes a reply. If other replies did, f+1 faulty replicas could convict a correct one. */
+    private Decoded<Charge> judgeReply(ByteString bytes, long executed, SignatureCheck signatures) {
+        SignedReply reply;
+        try {
+            reply = Wire.parse(SignedReply.getDefaultInstance(), bytes);
+        } catch (InvalidProtocolBufferException e) {
+            return Decoded.invalid("expected a signed reply");
+        }
+        ConfigurationChain chain = configurations.chain();
+        Optional<Attestation> signed =
+                SignedReplies.signedAttestation(reply, chain.groupId(), chain.newest(), signatures);
+        if (signed.isEmpty()) {
+            return Decoded.invalid("expected a reply that a present member has signed");
+        }
+        Attestation batch = signed.get();
+        ByteString named = batch.getHistory().isEmpty() ? chain.groupId().bytes() : batch.getHistory();
+        Kind offence = Kind.CONTRADICTS_ITS_BATCH;
+        if (SignedReplies.signerOfNonsense(reply, chain.groupId(), chain.newest(), signatures)
+                .isPresent()) {
+            offence = Kind.SIGNED_NONSENSE;
+        } else if (!named.equals(history.bytes())) {
+            return Decoded.invalid("expected a reply of this history");
+        } else if (!batches.holds(batch.getSequence(), executed)) {
+            return Decoded.invalid(
+                    "expected a reply of one of the last " + BatchFingerprints.BATCHES_KEPT + " batches");
+        } else if (!batches.contradicts(batch.getSequence(), batch.getChainHead(), batch.getRoot())) {
+            return Decoded.invalid("the replica has signed the true results of batch " + batch.getSequence());
+        }
+        ClientId key = chain.newest().key(batch.getReplica()).orElseThrow();
+        return Decoded.valid(new Charge(batch.getReplica(), key, offence, batch.getSequence(), bytes));
+    }
+
+    private Decoded<Charge> unlessSettled(Charge charge) {
+        Optional<Conviction> last = newestOf(charge.key());
+        if (!isMember(charge.key())) {
+            return Decoded.invalid("the key has left the group");
+        } else if (last.filter(known -> known.lift().isEmpty()).isPresent()) {
+            return Decoded.invalid("the key is convicted already");
+        } else if (last.flatMap(Conviction::lift)
+                .filter(lift -> charge.sequence() <= lift.sequence())
+                .isPresent()) {
+            return Decoded.invalid("the authority has lifted the key's conviction since that batch");
+        }
+        return Decoded.valid(charge);
+    }
+
+    private Reply convict(Ordered command, Charge charge) {
+        long number = byNumber.isEmpty() ? 1 : byNumber.view().lastKey() + 1;
+        byNumber.put(
+                number,
+                new Conviction(
+                        number,
+                        charge.replica(),
+                        charge.key(),
+                        charge.offence(),
+                        charge.sequence(),
+                        command.client(),
+                        command.sequence(),
+                        time(command),
+                        Optional.empty(),
+                        Optional.empty()));
+        evidence.put(number, ByteString.copyFrom(charge.evidence().asReadOnlyByteBuffer()));
+        if (byNumber.size() > FaultRecord.CONVICTIONS_MAX) {
+            dropOldestWithoutEffect();
+        }
+        return Reply.done(Codec.LONG.encode(number));
+    }
+
+    /** A member's newest conviction stays, because its lift bars old evidence. A group has fewer members than entries. */
+    private void dropOldestWithoutEffect() {
+        long oldest = byNumber.view().values().stream()
+                .filter(each -> !isMember(each.key()) || !newestOf(each.key()).equals(Optional.of(each)))
+                .findFirst()
+                .orElseThrow()
+                .number();
+        byNumber.remove(oldest);
+        evidence.remove(oldest);
+    }
+
+    /** On the authority's command, if the key is convicted: record the reason, and trust the key again. */
+    Reply lift(Ordered command, LiftProto lift) {
+        Optional<Conviction> found = Optional.of(lift.getKey())
+                .filter(key -> key.size() == ClientId.BYTES)
+                .flatMap(key -> newestOf(new ClientId(key)))
+                .filter(known -> known.lift().isEmpty());
+        if (found.isEmpty()) {
+            return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "the key is not convicted");
+        } else if (lift.getReason().isEmpty() || lift.getReasonBytes().size() > AuthorityCommands.REASON_BYTES_MAX) {
+            return Reply.malformed("expected a reason of 1 to " + AuthorityCommands.REASON_BYTES_MAX + " bytes");
+        }
+        Conviction.Lift lifted = new Conviction.Lift(command.sequence(), time(command), lift.getReason());
+        byNumber.put(found.get().number(), completed(found.get(), Optional.of(lifted), Optional.empty()));
+        return Reply.DONE;
+    }
+
+    /** The members that are convicted, in the order of their convictions. */
+    List<ClientId> convictedMembers() {
+        return byNumber.isEmpty()
+                ? List.of()
+                : byNumber.view().values().stream()
+                        .filter(each -> each.lift().isEmpty() && isMember(each.key()))
+                        .map(Conviction::key)
+                        .toList();
+    }
+
+    /** All convictions, oldest first. The chain says which standby has replaced a key. */
+    List<Conviction> list() {
+        return byNumber.view().values().stream()
+                .map(each -> completed(
+                        each,
+                        each.lift(),
+                        newestOf(each.key())
+                                .filter(each::equals)
+                                .flatMap(last -> configurations.successorOf(last.key()))))
+                .toList();
+    }
+
+    /** Empty if there is no such conviction. */
+    ByteString evidence(long number) {
+        return evidence.getOrDefault(number, ByteString.EMPTY);
+    }
+
+    private Optional<Conviction> newestOf(ClientId key) {
+        return byNumber.view().values().stream()
+                .filter(each -> each.key().equals(key))
+                .max(Comparator.comparingLong(Conviction::number));
+    }
+
+    private boolean isMember(ClientId key) {
+        return configurations.chain().newest().seatOf(key) >= 0;
+    }
+
+    private static Instant time(Ordered command) {
+        return Instant.EPOCH.plus(command.agreedTimeMicros() / 1_000, ChronoUnit.MILLIS);
+    }
+
+    private static Conviction completed(Conviction old, Optional<Conviction.Lift> lift, Optional<Integer> replacedBy) {
+        return new Conviction(
+                old.number(),
+                old.replica(),
+                old.key(),
+                old.offence(),
+                old.offenceSequence(),
+                old.accuser(),
+                old.sequence(),
+                old.time(),
+                lift,
+                replacedBy);
+    }
+}

@@ -1,0 +1,145 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+
+/**
+ * The consequences of convictions, as replicated state: skipped leaders, and standbys that take over (rule 21).
+ *
+ * <p>A conviction depends on the results of services, so replicas with a service that is not deterministic reach different
+ * convictions. The membership must never differ between them. So a list of convicted keys takes effect only when Q voters
+ * have confirmed it, and nothing in this class reads the convictions themselves.
+ */
+final class Sanctions {
+    static final Set<String> COLLECTIONS = Set.of("sanctioned", "sanction-confirmations", "replacements-resumed");
+
+    /** A standby has caught up if the group is at most so many batches ahead when it executes the standby's command. */
+    static final int STANDBY_LAG_BATCHES_MAX = 1_024;
+
+    private final Configurations configurations;
+
+    /** The list in force: public keys, one after the other, in the order of their convictions. */
+    private final ReplicatedCell<ByteString> inForce;
+
+    /** The latest list of each voter, if it differs from the one in force. */
+    private final ReplicatedMap<ClientId, ByteString> confirmations;
+
+    /** The configuration in which the authority last resumed replacements. */
+    private final ReplicatedCell<Long> resumedIn;
+
+    Sanctions(StateSpace space, Configurations configurations) {
+        this.configurations = configurations;
+        this.inForce = space.cell("sanctioned", Codec.BYTES, ByteString.EMPTY);
+        this.confirmations = space.map("sanction-confirmations", Codec.CLIENT, Codec.BYTES);
+        this.resumedIn = space.cell("replacements-resumed", Codec.LONG, 0L);
+    }
+
+    static ByteString encode(List<ClientId> keys) {
+        return ByteString.copyFrom(keys.stream().map(ClientId::key).toList());
+    }
+
+    private List<ClientId> sanctioned() {
+        ByteString keys = inForce.get();
+        return IntStream.range(0, keys.size() / ClientId.BYTES)
+                .mapToObj(i -> new ClientId(keys.substring(i * ClientId.BYTES, (i + 1) * ClientId.BYTES)))
+                .toList();
+    }
+
+    private Configuration newest() {
+        return configurations.chain().newest();
+    }
+
+    private boolean isVoter(ClientId key) {
+        return newest().votes(newest().seatOf(key));
+    }
+
+    /** Whether the group counts this voter for another list. */
+    boolean lacksConfirmation(ClientId voter, ByteString keys) {
+        return !confirmations.getOrDefault(voter, inForce.get()).equals(keys) && isVoter(voter);
+    }
+
+    /** On a voter's list: keep it in place of its earlier one. On the Q-th equal list: put it in force. */
+    Reply confirm(ClientId voter, ByteString list) {
+        if (!isVoter(voter)) {
+            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        } else if (list.size() % ClientId.BYTES != 0 || list.size() > GroupSize.MAX_REPLICAS * ClientId.BYTES) {
+            return Reply.malformed("expected at most " + GroupSize.MAX_REPLICAS + " public keys");
+        }
+        ByteString keys = ByteString.copyFrom(list.asReadOnlyByteBuffer());
+        confirmations.put(voter, keys);
+        long equal = confirmations.view().entrySet().stream()
+                .filter(each -> isVoter(each.getKey()) && each.getValue().equals(keys))
+                .count();
+        if (equal >= newest().size().quorum()) {
+            inForce.set(keys);
+            configurations.withdrawTakeOverUnless(sanctioned()::contains);
+        }
+        for (ClientId key : List.copyOf(confirmations.view().keySet())) {
+            if (!isVoter(key) || confirmations.get(key).orElseThrow().equals(inForce.get())) {
+                confirmations.remove(key);
+            }
+        }
+        return Reply.DONE;
+    }
+
+    /** The voters that must not lead: the first f of the list. So at least 2f+1 remain. */
+    List<Integer> skipped() {
+        return inForce.get().isEmpty()
+                ? List.of()
+                : sanctioned().stream()
+                        .filter(this::isVoter)
+                        .limit(newest().size().f())
+                        .map(newest()::seatOf)
+                        .toList();
+    }
+
+    /** f, less the replacements since the authority last resumed them. */
+    int replacementsLeft() {
+        return (int) Math.max(0, newest().size().f() - configurations.takeOversAfter(resumedIn.get()));
+    }
+
+    /** On the authority's command: allow f further replacements. */
+    Reply resume() {
+        resumedIn.set(newest().number());
+        return Reply.DONE;
+    }
+
+    /** If this standby may take over now: how many standbys with lower ids may too. */
+    OptionalInt rankToTakeOver(ClientId standby) {
+        if (skipped().isEmpty() || configurations.isProposed() || replacementsLeft() == 0) {
+            return OptionalInt.empty();
+        }
+        int rank = newest().seats().values().stream()
+                .filter(holder -> holder.isStandby() && !sanctioned().contains(holder.key()))
+                .map(Configuration.SeatHolder::key)
+                .toList()
+                .indexOf(standby);
+        return rank < 0 ? OptionalInt.empty() : OptionalInt.of(rank);
+    }
+
+    /** On a standby's command, if it has caught up and may take over: propose that it replaces the first convicted voter. */
+    Reply takeOver(Ordered command, long executed) {
+        Optional<String> refusal = Optional.empty();
+        if (rankToTakeOver(command.client()).isEmpty()) {
+            refusal = Optional.of("no convicted voter waits for this standby");
+        } else if (executed < command.sequence() - STANDBY_LAG_BATCHES_MAX) {
+            refusal = Optional.of("the standby has not caught up");
+        }
+        return refusal.map(reason -> Reply.refused(HostStatus.RECONFIGURATION_REFUSED, reason))
+                .orElseGet(() -> configurations.proposeTakeOver(skipped().get(0), newest().seatOf(command.client())));
+    }
+}

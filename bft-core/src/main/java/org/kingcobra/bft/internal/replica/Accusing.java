@@ -1,0 +1,96 @@
+package org.kingcobra.bft.internal.replica;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.HostCommands;
+import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Limits;
+
+/**
+ * A replica's part in convictions (rules 20 and 21). It submits its proofs and confirms the list of convicted keys. A
+ * standby also asks to take over. Each command is repeated in each status period until the state shows its effect.
+ */
+final class Accusing {
+    /** A standby leaves so many leader timeouts to each standby with a lower id. */
+    private static final int TIMEOUTS_PER_RANK = 5;
+
+    private static final ByteString ENVELOPE_OVERHEAD = ByteString.copyFrom(new byte[Limits.ENVELOPE_OVERHEAD_BYTES]);
+
+    private final ReplicaConfig config;
+    private final ReplicaIo io;
+    private final OrderingReplica order;
+    private final Validation validation;
+    private final ClientId key;
+
+    /** The ACCUSE commands that the group has not executed yet, by the id of the accused. */
+    private final TreeMap<Integer, ByteString> accusations = new TreeMap<>();
+
+    private Optional<ByteString> confirmation = Optional.empty();
+    private OptionalInt rank = OptionalInt.empty();
+    private long takeOverMicros = Long.MAX_VALUE;
+    private long submittedMicros = Long.MIN_VALUE / 2;
+    private long wakeMicros = Long.MAX_VALUE;
+
+    Accusing(ReplicaConfig config, ReplicaIo io, OrderingReplica order, Validation validation) {
+        this.config = config;
+        this.io = io;
+        this.order = order;
+        this.validation = validation;
+        this.key = config.replica().identity().id();
+    }
+
+    /** On proof against a peer: keep it until the group has executed it. */
+    void report(Evidence evidence) {
+        ByteString command = HostCommands.accuseOfVotes(MessageCodec.encode(evidence, order.membership()));
+        if (command.size() <= Limits.ACCUSATION_BYTES_MAX
+                && validation.isWithinSize(command.concat(ENVELOPE_OVERHEAD))) {
+            accusations.putIfAbsent(evidence.accused(), command);
+        } else {
+            io.warn("cannot accuse replica " + evidence.accused() + ", because the proof has " + command.size()
+                    + " bytes. Check it with client.faults(), and run 'kingcobra reconfigure replace'");
+        }
+    }
+
+    /** The state has changed. */
+    void read(ReplicaHost host) {
+        confirmation = host.toConfirm(key);
+        rank = host.rankToTakeOver(key);
+    }
+
+    /** Submits the most urgent command, at most one in a status period. */
+    void submit(ReplicaHost host, boolean hasArchive, long nowMicros) {
+        boolean isCalled = rank.isPresent() && hasArchive && order.isStandingBy();
+        long turnMicros = rank.orElse(0) * (TIMEOUTS_PER_RANK * config.order().leaderTimeoutMicros());
+        takeOverMicros = isCalled ? Math.min(takeOverMicros, nowMicros + turnMicros) : Long.MAX_VALUE;
+        boolean mustConfirm = confirmation.isPresent() && order.takesPart() && !order.isDiverged();
+        long dueMicros = mustConfirm || !accusations.isEmpty() ? nowMicros : takeOverMicros;
+        long periodMicros = config.order().statusMicros();
+        wakeMicros = Math.max(dueMicros, submittedMicros + periodMicros);
+        if (nowMicros < wakeMicros) {
+            return;
+        }
+        accusations.values().removeIf(command -> !host.wouldConvict(command));
+        Optional<ByteString> command = confirmation
+                .filter(unused -> mustConfirm)
+                .or(() -> accusations.values().stream().findFirst())
+                .or(() -> nowMicros >= takeOverMicros
+                        ? Optional.of(HostCommands.takeOver(host.sequence()))
+                        : Optional.empty());
+        wakeMicros = nowMicros + periodMicros;
+        if (command.isPresent()) {
+            submittedMicros = nowMicros;
+            io.rejoin(command.get(), host.firstFreeOperation(key));
+        }
+    }
+
+    long nextWakeMicros() {
+        return wakeMicros;
+    }
+}

@@ -1,0 +1,341 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedHost.WINDOW;
+import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.ReplicaFault.Kind;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.order.Evidence;
+import org.kingcobra.bft.internal.order.Membership;
+import org.kingcobra.bft.internal.order.MessageCodec;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.ClientPolicy;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+/** Rules 20 and 21 on one host, with the voters 0 to 3 and the standbys 4 and 5. */
+class ConvictionsTest {
+    private static final Identity ALICE = ServiceHarness.identity("alice");
+    private static final Genesis GENESIS = GovernedHost.GENESIS.withStandbys(
+            List.of(KEYS.get(4).id(), KEYS.get(5).id()));
+    private static final Digest OTHER = Digest.of(ByteString.copyFromUtf8("other"));
+    private static final ByteString LEAF = Leaf.newBuilder()
+            .setReply(EnvelopeReply.getDefaultInstance())
+            .build()
+            .toByteString();
+
+    private final GovernedHost group = new GovernedHost(GENESIS);
+
+    private static SignedReply falseReply(int replica, long sequence, ByteString history) {
+        return SignedReplies.alone(
+                KEYS.get(replica),
+                Attestation.newBuilder()
+                        .setGroup(GENESIS.groupId().bytes())
+                        .setHistory(history)
+                        .setReplica(replica)
+                        .setSequence(sequence)
+                        .setChainHead(OTHER.bytes()),
+                LEAF);
+    }
+
+    private static SignedReply falseReply(int replica, long sequence) {
+        return falseReply(replica, sequence, ByteString.EMPTY);
+    }
+
+    private SignedReply trueReplyToNextBatch(int replica) {
+        byte[] envelope = group.envelope(ALICE, 1, ALICE.id().key()).toByteArray();
+        Execution batch = group.host.apply(DecidedBatch.wrapping(group.host.sequence() + 1, List.of(envelope)));
+        ByteString attestation = SignedReplies.attestation(GENESIS, replica, batch);
+        return SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(KEYS.get(replica), attestation));
+    }
+
+    private static ByteString doubleVote(int replica, Digest history, Digest second) {
+        Membership signers = Membership.first(ConfigurationChain.of(GENESIS), Ed25519.fastest())
+                .inHistory(history);
+        Vote first = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), Digest.ZERO);
+        Vote other = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), second);
+        return HostCommands.accuseOfVotes(MessageCodec.encode(new Evidence.Equivocation(first, other), signers));
+    }
+
+    private Reply accuse(SignedReply reply) {
+        return group.order(ALICE, HostCommands.accuseOfReply(reply, Limits.ACCUSATION_BYTES_MAX));
+    }
+
+    private void convict(int replica) {
+        group.idle(1);
+        accuse(falseReply(replica, group.host.sequence())).orThrow();
+    }
+
+    private void confirm(int... voters) {
+        for (int voter : voters) {
+            Identity key = KEYS.get(voter);
+            group.host
+                    .toConfirm(key.id())
+                    .ifPresent(command -> group.order(key, command).orThrow());
+        }
+    }
+
+    private void sanction(int replica) {
+        convict(replica);
+        confirm(0, 1, 2, 3, 4, 5);
+        group.idle(WINDOW + 1);
+    }
+
+    private Reply takeOver(int standby) {
+        return group.order(KEYS.get(standby), HostCommands.takeOver(group.host.sequence()));
+    }
+
+    private List<Integer> skipped() {
+        return group.host.newestMembership().skipped();
+    }
+
+    private void assertRefused(String reason, Reply reply) {
+        expect(HostStatus.ACCUSATION_REFUSED, reply);
+        assertTrue(reply.text().contains(reason), reply::text);
+    }
+
+    @Test
+    void aFalseReplyConvictsItsSignerOnceAndTheRecordSurvivesAStateTransfer() throws MalformedStateException {
+        group.idle(2);
+        SignedReply lie = falseReply(3, 2);
+        group.transferState();
+        accuse(lie).orThrow();
+        group.transferState();
+        assertRefused("convicted already", accuse(falseReply(3, 1)));
+
+        Conviction conviction = group.host.faultRecord().convictions().get(0);
+        assertEquals(
+                List.of(3, KEYS.get(3).id(), Kind.CONTRADICTS_ITS_BATCH, 2L, ALICE.id(), 3L),
+                List.of(
+                        conviction.replica(),
+                        conviction.key(),
+                        conviction.offence(),
+                        conviction.offenceSequence(),
+                        conviction.accuser(),
+                        conviction.sequence()));
+        assertEquals(
+                lie.toByteString(),
+                group.host.read(0, AuthorityCommands.evidenceOf(1)).result());
+        assertEquals(List.of(3), group.host.faultRecord().convictedVoters());
+    }
+
+    @Test
+    void theSignedRootAloneConvicts() {
+        group.idle(1);
+        group.order(ALICE, HostCommands.accuseOfReply(falseReply(2, 1), 0)).orThrow();
+        assertEquals(List.of(2), group.host.faultRecord().convictedVoters());
+    }
+
+    @Test
+    void nothingThatACorrectReplicaSignsIsEvidence() {
+        SignedReply honest = trueReplyToNextBatch(1);
+        assertRefused("true results", accuse(honest));
+        assertRefused("true results", accuse(honest.toBuilder().setLeaf(LEAF).build()));
+        assertRefused("this history", accuse(falseReply(1, 1, OTHER.bytes())));
+        assertRefused("one of the last", accuse(SignedReplies.recalled(GENESIS, 1, KEYS.get(1), LEAF)));
+        assertRefused("one of the last", accuse(falseReply(1, group.host.sequence() + 1)));
+        assertRefused(
+                "has signed",
+                accuse(falseReply(1, 1).toBuilder()
+                        .setSignature(honest.getSignature())
+                        .build()));
+        assertRefused("no correct replica", group.order(ALICE, doubleVote(1, GENESIS.groupId(), Digest.ZERO)));
+        assertRefused("this history", group.order(ALICE, doubleVote(1, OTHER, OTHER)));
+        assertEquals(List.of(), group.host.faultRecord().convictions());
+    }
+
+    @Test
+    void aHostJudgesInItsOwnHistory() {
+        group.host.inHistory(OTHER);
+        group.idle(1);
+        assertRefused("this history", accuse(falseReply(1, 1)));
+        accuse(falseReply(1, 1, OTHER.bytes())).orThrow();
+        group.order(ALICE, doubleVote(2, OTHER, OTHER)).orThrow();
+    }
+
+    @Test
+    void aReplyIsJudgedUntilItsBatchLeavesTheRing() {
+        SignedReply overwritten = trueReplyToNextBatch(1);
+        SignedReply oldest = trueReplyToNextBatch(1);
+        group.idle(BatchFingerprints.BATCHES_KEPT - 1);
+        assertRefused("true results", accuse(oldest));
+        accuse(falseReply(2, 3)).orThrow();
+        assertRefused("one of the last", accuse(overwritten));
+        assertRefused("one of the last", accuse(oldest));
+    }
+
+    @Test
+    void anAccusationIsBoundedInSize() {
+        ByteString large = ByteString.copyFrom(new byte[Limits.ACCUSATION_BYTES_MAX]);
+        assertRefused("at most", group.order(ALICE, HostCommands.accuseOfVotes(large)));
+    }
+
+    @Test
+    void aReplicaAccusesAndStandsByInAGroupOfListedClients() {
+        group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
+        ByteString accusation = doubleVote(0, GENESIS.groupId(), OTHER);
+        expect(HostStatus.CLIENT_NOT_PERMITTED, group.order(ALICE, accusation));
+        group.order(KEYS.get(4), accusation).orThrow();
+        assertEquals(
+                Kind.VOTED_TWICE, group.host.faultRecord().convictions().get(0).offence());
+    }
+
+    @Test
+    void aLeaderIsSkippedOnceAQuorumHasConfirmedItsConviction() {
+        convict(3);
+        confirm(0, 1, 4);
+        expect(
+                HostStatus.NOT_A_REPLICA,
+                group.order(
+                        KEYS.get(4),
+                        HostCommands.confirmConvicted(KEYS.get(3).id().key())));
+        assertEquals(List.of(), skipped());
+        confirm(2);
+        assertEquals(List.of(3), skipped());
+        assertEquals(
+                group.host.sequence() + WINDOW, group.host.newestMembership().firstSequence());
+    }
+
+    /** The convicted replica itself has such a state, because its own history refutes none of its replies. */
+    @Test
+    void aHostWithoutTheConvictionFollowsTheQuorum() {
+        ByteString confirmation = HostCommands.confirmConvicted(KEYS.get(3).id().key());
+        List.of(0, 1, 2)
+                .forEach(voter -> group.order(KEYS.get(voter), confirmation).orThrow());
+        assertEquals(List.of(3), skipped());
+    }
+
+    @Test
+    void atMostFVotersAreSkippedAndARejoinDoesNotEndThat() {
+        sanction(2);
+        sanction(0);
+        group.order(KEYS.get(2), HostCommands.rejoin(OTHER.bytes())).orThrow();
+        assertEquals(List.of(2), skipped());
+        assertTrue(group.host.faultRecord().advice().orElseThrow().contains("not deterministic"));
+    }
+
+    @Test
+    void aLiftEndsTheSkippingAndBarsOldEvidence() {
+        sanction(3);
+        AuthorityCommands.Command lift = AuthorityCommands.lift(KEYS.get(3).id(), "a bad disk was replaced");
+        expect(HostStatus.NOT_THE_AUTHORITY, group.order(ALICE, lift));
+        expect(
+                HostStatus.MALFORMED_COMMAND,
+                group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(3).id(), "")));
+        group.order(AUTHORITY, lift).orThrow();
+        confirm(0, 1, 2);
+        assertEquals(List.of(), skipped());
+        assertEquals(
+                "a bad disk was replaced",
+                group.host
+                        .faultRecord()
+                        .convictions()
+                        .get(0)
+                        .lift()
+                        .orElseThrow()
+                        .reason());
+        assertRefused("has lifted", accuse(falseReply(3, 1)));
+        convict(3);
+        assertEquals(List.of(3), group.host.faultRecord().convictedVoters());
+    }
+
+    @Test
+    void aStandbyReplacesAConvictedVoterOnlyWhenItAsksAndHasCaughtUp() {
+        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        group.order(KEYS.get(4), HostCommands.rejoin(OTHER.bytes())).orThrow();
+        group.idle(WINDOW);
+        sanction(1);
+        group.idle(Sanctions.STANDBY_LAG_BATCHES_MAX);
+        group.endorseAll();
+        assertEquals(0, group.host.configurations().newest().number(), "a silent standby changes nothing");
+        assertEquals(OptionalInt.of(1), group.host.rankToTakeOver(KEYS.get(5).id()));
+        expect(HostStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), HostCommands.takeOver(1)));
+        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(2));
+
+        takeOver(5).orThrow();
+        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        group.endorseAll();
+        assertEquals(List.of(0, 2, 3, 5), group.host.configuration().voters());
+        assertEquals(List.of(), skipped());
+        assertEquals(
+                Optional.of(5), group.host.faultRecord().convictions().get(0).replacedBy());
+    }
+
+    @Test
+    void afterFReplacementsTheGroupWaitsForTheAuthority() {
+        sanction(1);
+        takeOver(4).orThrow();
+        group.endorseAll();
+        sanction(2);
+        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(5));
+        assertEquals(List.of(2), skipped());
+        assertTrue(group.host.faultRecord().advice().orElseThrow().contains("replaces no more"));
+
+        group.order(AUTHORITY, AuthorityCommands.resume()).orThrow();
+        takeOver(5).orThrow();
+    }
+
+    @Test
+    void theAuthorityGoesBeforeAStandby() {
+        sanction(1);
+        takeOver(4).orThrow();
+        group.order(AUTHORITY, AuthorityCommands.replace(1, KEYS.get(6).id(), ""))
+                .orThrow();
+        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        group.endorseAll();
+
+        Configuration now = group.host.configuration();
+        assertEquals(1, now.seatOf(KEYS.get(6).id()));
+        assertTrue(now.isStandby(4));
+        assertEquals(List.of(), skipped(), "the seat's new key is not convicted");
+        assertEquals(1, group.host.faultRecord().replacementsLeft());
+    }
+
+    @Test
+    void aLiftWithdrawsATakeOverThatLacksConsent() {
+        sanction(1);
+        takeOver(4).orThrow();
+        group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
+                .orThrow();
+        confirm(0, 2, 3);
+        assertFalse(group.host.proposalLacksConsent());
+        group.endorseAll();
+        assertEquals(0, group.host.configuration().number());
+    }
+
+    @Test
+    void theAuthorityListsAStandbyAndAConvictedOneIsPassedOver() {
+        group.change(AuthorityCommands.addStandby(6, KEYS.get(6).id(), "host:6"));
+        sanction(4);
+        sanction(0);
+        assertEquals(List.of(5, 6), group.host.faultRecord().standbys());
+        assertEquals(OptionalInt.empty(), group.host.rankToTakeOver(KEYS.get(4).id()));
+        assertEquals(OptionalInt.of(1), group.host.rankToTakeOver(KEYS.get(6).id()));
+    }
+}

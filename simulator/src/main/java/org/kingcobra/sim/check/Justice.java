@@ -1,0 +1,100 @@
+package org.kingcobra.sim.check;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+
+/**
+ * I25: the replicated record convicts no honest replica (docs/PROTOCOL.md, rules 20 and 21). Only convicted voters are skipped
+ * as leaders, and at most f. Standbys replace only convicted voters, and at most f.
+ */
+final class Justice implements Check {
+    private final Facts facts;
+    private final Violations findings;
+
+    /** The seats whose disk has deceived them at some time. The proof may be ordered after they have recovered. */
+    private final Set<Integer> deceived = new TreeSet<>();
+
+    /** The first violation of each rule. */
+    private final TreeMap<String, Violation> found = new TreeMap<>();
+
+    private long checked;
+
+    Justice(Facts facts, Violations findings) {
+        this.facts = facts;
+        this.findings = findings;
+    }
+
+    @Override
+    public void began(long atMicros, int seat, Incarnation incarnation) {
+        if (!facts.isAccountable(seat)) {
+            deceived.add(seat);
+        }
+    }
+
+    /** I1 compares the replicas' states, so each batch is checked at the first replica that executes it. */
+    @Override
+    public void executed(Executed event) {
+        if (event.sequence() <= checked) {
+            return;
+        }
+        checked = event.sequence();
+        FaultRecord record = event.host().faultRecord();
+        for (Conviction conviction : record.convictions()) {
+            if (facts.isAccountable(conviction.replica()) && !deceived.contains(conviction.replica())) {
+                add(event, "an honest replica is convicted", conviction);
+            }
+        }
+        List<ClientId> convicted =
+                record.convictions().stream().map(Conviction::key).toList();
+        Configuration newest = event.host().configurations().newest();
+        List<Integer> skipped = event.host().newestMembership().skipped();
+        if (skipped.size() > Facts.faultyMax(newest.voters())) {
+            add(event, "more than f voters are skipped", skipped);
+        } else if (!skipped.stream()
+                .allMatch(seat -> newest.key(seat).filter(convicted::contains).isPresent())) {
+            add(event, "a voter is skipped without a conviction", skipped);
+        }
+        checkTakeOvers(event, convicted);
+    }
+
+    /** No simulated authority removes a replica of a group with standbys, or resumes replacements. */
+    private void checkTakeOvers(Executed event, List<ClientId> convicted) {
+        Configuration first = event.host().configurations().numbered(0).orElseThrow();
+        Configuration newest = event.host().configurations().newest();
+        if (first.seats().size() == first.voters().size()) {
+            return;
+        }
+        List<Integer> gone = first.seats().keySet().stream()
+                .filter(seat -> newest.holder(seat).isEmpty())
+                .toList();
+        if (gone.size() > Facts.faultyMax(first.voters())
+                || newest.voters().size() != first.voters().size()) {
+            add(event, "standbys have not replaced at most f voters, one each", newest);
+        } else if (!gone.stream()
+                .allMatch(seat -> convicted.contains(first.key(seat).orElseThrow()))) {
+            add(event, "a voter is replaced without a conviction", gone);
+        }
+    }
+
+    private void add(Executed event, String rule, Object details) {
+        found.computeIfAbsent(
+                rule,
+                unused ->
+                        new Violation("I25", event.atMicros(), event.seat(), event.sequence(), rule + ": " + details));
+    }
+
+    /** A service that is not deterministic convicts honest replicas, and I1 reports that cause. */
+    @Override
+    public void ended(Ending event) {
+        if (!findings.has("I1")) {
+            found.values().forEach(findings::add);
+        }
+    }
+}
