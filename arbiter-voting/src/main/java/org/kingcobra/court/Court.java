@@ -53,7 +53,7 @@ public final class Court implements StandingRegistry, MarketCourt {
     private final Fees fees;
     private final PriceNotes notes;
 
-    private Court(Definition service, CourtRules rules) {
+    private Court(Definition service, CourtRules rules, int tradesMax) {
         this.rules = rules;
         service.capacity(
                 Long.MAX_VALUE); // The CourtLimits bound the maps. A quota could keep a party from its defence.
@@ -65,7 +65,7 @@ public final class Court implements StandingRegistry, MarketCourt {
         fees = new Fees(service, rules.feePerSeat(), members, treasury);
         notes = new PriceNotes(service, members);
         CaseList cases = new CaseList(service, rules.responseTime());
-        DisputeWindows windows = new DisputeWindows(service, availabilities, scores, cases::size);
+        DisputeWindows windows = new DisputeWindows(service, availabilities, scores, cases::size, tradesMax);
         Procedure procedure = new Procedure(
                 service, rules, new Procedure.Parts(members, availabilities, scores, verdicts, windows), cases, fees);
         var unusedCitations = new Citations(service, members);
@@ -93,7 +93,12 @@ public final class Court implements StandingRegistry, MarketCourt {
 
     /** Where every replica of a group mounts its court. */
     public static Mount mount(CourtRules rules) {
-        return Services.mount(TAG, NAME, service -> new Court(service, rules))
+        return mount(rules, CourtLimits.TRADES_AND_CASES);
+    }
+
+    /** @param tradesMax in place of {@link CourtLimits#TRADES_AND_CASES} */
+    static Mount mount(CourtRules rules, int tradesMax) {
+        return Services.mount(TAG, NAME, service -> new Court(service, rules, tradesMax))
                 .withConfiguration(Digest.of(RecordCodec.of(CourtRules.class).encode(rules))
                         .bytes());
     }

@@ -2,13 +2,16 @@ package org.kingcobra.court;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-/** How much the court keeps. All of it together takes about 600 MB of heap at the most. */
+/** How much the court keeps. All of it together takes about 800 MB of heap at the most. */
 public final class CourtLimits {
     public static final int MEMBERS = 4_096;
     public static final int ARBITERS = 512;
 
-    /** Open cases and trades within their dispute window. Beyond, the window of the cheapest trade ends at once. */
+    /** Open cases and trades within their dispute window. Beyond, the market refuses disputable requests. */
     public static final int TRADES_AND_CASES = 16_384;
+
+    /** A seller may have this many open requests and unobserved trades, however full the court is. */
+    public static final int TRADES_OF_EACH_SELLER = 4;
 
     /** No service can put a question while this many cases are open. */
     public static final int QUESTIONS = 2_048;

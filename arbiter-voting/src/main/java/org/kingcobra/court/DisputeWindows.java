@@ -38,8 +38,6 @@ final class DisputeWindows {
 
     private record Window(Trade trade, TimerId end) {}
 
-    private record ByPrice(long price, TimerId end) {}
-
     private record WindowEnd(RequestId request) {}
 
     private record Pair(ClientId seller, ClientId buyer) {}
@@ -52,19 +50,19 @@ final class DisputeWindows {
     private final Availabilities availabilities;
     private final Scores scores;
     private final IntSupplier openCases;
+    private final int tradesMax;
     private final ServiceMap<RequestId, Window> windows;
-    private final ServiceMap<ByPrice, RequestId> byPrice;
     private final ServiceMap<Pair, Watch> watches;
 
     /** The tests by an honest seller's share of defects. This cache is no state, because it follows from its keys. */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
 
-    DisputeWindows(Definition service, Availabilities availabilities, Scores scores, IntSupplier openCases) {
+    DisputeWindows(Definition service, Availabilities availabilities, Scores scores, IntSupplier openCases, int tradesMax) {
+        this.tradesMax = tradesMax;
         this.availabilities = availabilities;
         this.scores = scores;
         this.openCases = openCases;
         windows = service.map("windows", RequestId.class, Window.class);
-        byPrice = service.map("windows-by-price", ByPrice.class, RequestId.class);
         watches = service.map("watches", Pair.class, Watch.class);
         service.on(RequestOpened.class, (opened, call) -> opened(opened.request(), call));
         service.on(RequestEnded.class, this::ended);
@@ -81,15 +79,25 @@ final class DisputeWindows {
             return;
         }
         call.require(
-                scores.hasRoom(request.provider()),
+                hasRoom(request.provider(), call),
                 MarketStatus.PROVIDER_BUSY,
-                "too many of its trades are within their dispute windows");
+                "too many trades are within their dispute windows: accept goods, or order again later");
         Pair pair = new Pair(request.provider(), request.buyer());
         if (!watches.contains(pair)) {
             TimerId halfTime =
                     call.afterMicros((terms.deadlineMicros() - terms.publishedAtMicros()) / 2, new HalfTime(pair));
             watches.put(pair, new Watch(terms.number(), halfTime, Optional.empty()));
         }
+    }
+
+    /**
+     * A full court refuses the order. It must not end a window early, because a seller could then fill the court with its
+     * own trades, and be paid for anything. Such a flood still leaves each other seller its share.
+     */
+    private boolean hasRoom(ClientId seller, Invocation call) {
+        int trades = scores.unobserved(seller) + call.service(RequestService.class).openRequests(seller);
+        return trades <= CourtLimits.TRADES_OF_EACH_SELLER
+                || (scores.hasRoom(seller) && windows.size() + openCases.getAsInt() < tradesMax);
     }
 
     private void checkOvertaken(Pair pair) {
@@ -165,10 +173,6 @@ final class DisputeWindows {
         TimerId windowEnd =
                 call.afterMicros(request.terms().typeTerms().disputeWindowMicros(), new WindowEnd(request.id()));
         windows.put(request.id(), new Window(trade, windowEnd));
-        byPrice.put(new ByPrice(trade.price, windowEnd), request.id());
-        if (windows.size() + openCases.getAsInt() > CourtLimits.TRADES_AND_CASES) {
-            settle(take(byPrice.first().orElseThrow().getValue(), call), /* toSeller= */ true, Observation.NONE, call);
-        }
     }
 
     /** Ends the window of a request for its buyer, who must then {@link #settle} it. */
@@ -180,7 +184,6 @@ final class DisputeWindows {
     private Trade take(RequestId request, Invocation call) {
         Window window = windows.require(request, CourtStatus.NOT_DISPUTABLE);
         windows.remove(request);
-        byPrice.remove(new ByPrice(window.trade.price, window.end));
         call.cancel(window.end);
         return window.trade;
     }

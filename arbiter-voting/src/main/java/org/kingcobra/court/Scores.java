@@ -91,7 +91,12 @@ final class Scores {
     /** Whether another trade of this key may queue. The requests that are open may still exceed the limits. */
     boolean hasRoom(ClientId key) {
         return queued.size() < CourtLimits.UNOBSERVED
-                && queuedCounts.getOrDefault(key, 0) < CourtLimits.UNOBSERVED_PER_SELLER;
+                && unobserved(key) < CourtLimits.UNOBSERVED_PER_SELLER;
+    }
+
+    /** How many observations of a key wait for the test. Each of its dispute windows and cases has one. */
+    int unobserved(ClientId key) {
+        return queuedCounts.getOrDefault(key, 0);
     }
 
     /** Gives the next position to an observation whose value {@link #settle} brings later. */

@@ -138,6 +138,11 @@ public final class RequestService {
         return registry.offer(type, provider);
     }
 
+    /** How many requests of any type wait for a provider's reply. */
+    public int openRequests(ClientId provider) {
+        return book.countOpenAt(provider);
+    }
+
     public Optional<RequestType> type(TypeId type) {
         return registry.type(type);
     }

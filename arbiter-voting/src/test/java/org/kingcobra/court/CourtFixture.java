@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -73,6 +74,11 @@ final class CourtFixture {
     private long messages;
 
     CourtFixture(List<Judge> judges, Mount... more) {
+        this(judges, Court::mount, more);
+    }
+
+    /** @param court mounts the court, given the usual rules */
+    CourtFixture(List<Judge> judges, Function<CourtRules, Mount> court, Mount... more) {
         ClientId authorityKey = key("authority");
         List<ClientId> roll = IntStream.range(0, judges.size())
                 .mapToObj(i -> key("arbiter " + i))
@@ -82,7 +88,7 @@ final class CourtFixture {
                                 Ledger.mount(LedgerConfiguration.usual(authorityKey, 1_000_000_000)),
                                 FusionService.MOUNT,
                                 RequestService.mount(authorityKey),
-                                Court.mount(CourtRules.usual(authorityKey, roll))),
+                                court.apply(CourtRules.usual(authorityKey, roll))),
                         Stream.of(more))
                 .toArray(Mount[]::new));
         authority = harness.client("authority");

@@ -1,0 +1,78 @@
+package org.kingcobra.court;
+
+import java.util.Collections;
+import org.kingcobra.bft.Command;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.court.CourtCommands.Dispute;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.Leave;
+import org.kingcobra.mac.LedgerStatus;
+import java.util.List;
+import java.util.stream.Stream;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import java.util.Optional;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.bft.service.Services;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.court.CourtFixture.FRAME;
+import static org.kingcobra.court.CourtFixture.GOOD;
+import static org.kingcobra.court.CourtFixture.GOODS;
+import static org.kingcobra.court.CourtFixture.HONEST;
+import static org.kingcobra.court.CourtFixture.POOR;
+import static org.kingcobra.court.CourtFixture.PRICE;
+import static org.kingcobra.court.CourtFixture.WINDOW;
+import static org.kingcobra.court.CourtFixture.assertRefused;
+import static org.kingcobra.court.CourtFixture.micros;
+import static org.kingcobra.court.CourtFixture.withRoll;
+
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.Verdict.Outcome;
+
+/** Attacks on the court that once worked. */
+class AttackTest {
+    private static final TypeId OTHER = new TypeId(2);
+    private static final TypeTerms DISPUTABLE = TypeTerms.NONE.withDisputeWindowMicros(micros(WINDOW));
+
+    private static void defineAndOffer(Party seller, TypeTerms terms) {
+        seller.client.call(new DefineType(OTHER, "other", Optional.empty(), terms));
+        seller.client.call(new RegisterOffer(OTHER, "other", PRICE, micros(FRAME), Optional.empty()));
+    }
+
+    @Test
+    void floodOfTradesEndsNoWindowAndLeavesEachSellerItsShare() {
+        int tradesMax = 8;
+        CourtFixture court =
+                new CourtFixture(Collections.nCopies(5, HONEST), rules -> Court.mount(rules, tradesMax));
+        Party cheat = court.seller("cheat", 0);
+        Party honest = court.seller("honest", 0);
+        Party puppet = court.party("puppet", 0);
+        Party buyer = court.party("buyer", 100);
+        List<RequestId> flood = Stream.generate(() -> puppet.order(cheat)).limit(tradesMax).toList();
+        RequestId poor = buyer.buy(cheat, POOR);
+        flood.forEach(request -> cheat.reply(request, GOOD));
+
+        long number = buyer.dispute(poor);
+        assertTrue(assertThrows(RefusedException.class, () -> puppet.order(cheat)).is(MarketStatus.PROVIDER_BUSY));
+        IntStream.range(0, 4).forEach(trade -> buyer.order(honest));
+        assertTrue(assertThrows(RefusedException.class, () -> buyer.order(honest)).is(MarketStatus.PROVIDER_BUSY));
+        court.run();
+
+        assertEquals(Outcome.UPHELD, court.outcome(number));
+        court.assertSound();
+    }
+}
