@@ -1,5 +1,7 @@
 package org.kingcobra.court;
 
+import com.google.common.math.LongMath;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,8 +31,9 @@ import org.kingcobra.request.TypeId;
  * Follows the market's requests, and keeps those that their buyers can still dispute: each reply of a type with a dispute
  * window, and each expiry that may be a denial.
  *
- * <p>An outage is no denial. So an expiry counts only if the request was overtaken: the seller answered a later request in
- * the first half of its time frame. Only one open request of a buyer is watched at a seller, so one crash counts once.
+ * <p>An outage is no denial. So an expiry counts only if the request was overtaken: the seller answered a later request of
+ * the same type in the first half of its time frame. Other types do not count, because anybody can flood the queue of one.
+ * Only one open request of a buyer is watched at a seller, so one crash counts once.
  */
 final class DisputeWindows {
     /** A request that has ended, with the position of its observation. */
@@ -42,10 +45,15 @@ final class DisputeWindows {
 
     private record Pair(ClientId seller, ClientId buyer) {}
 
-    /** @param isOvertaken empty until half time */
-    private record Watch(long requestNumber, TimerId halfTime, Optional<Boolean> isOvertaken) {}
+    /** @param halfTimeMicros the middle of the request's time frame */
+    private record Watch(long requestNumber, long halfTimeMicros, boolean isOvertaken) {}
 
-    private record HalfTime(Pair pair) {}
+    /** The place of a request in a seller's queue for one type. */
+    private record QueuePlace(ClientId seller, TypeId type, long requestNumber) {
+        static QueuePlace of(RequestTerms terms) {
+            return new QueuePlace(terms.provider(), terms.type(), terms.number());
+        }
+    }
 
     private final Availabilities availabilities;
     private final Scores scores;
@@ -53,6 +61,9 @@ final class DisputeWindows {
     private final int tradesMax;
     private final ServiceMap<RequestId, Window> windows;
     private final ServiceMap<Pair, Watch> watches;
+
+    /** The buyers of the watched requests that no reply has passed yet. */
+    private final ServiceMap<QueuePlace, ClientId> unpassed;
 
     /** The tests by an honest seller's share of defects. This cache is no state, because it follows from its keys. */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
@@ -64,12 +75,12 @@ final class DisputeWindows {
         this.openCases = openCases;
         windows = service.map("windows", RequestId.class, Window.class);
         watches = service.map("watches", Pair.class, Watch.class);
+        unpassed = service.map("unpassed-watches", QueuePlace.class, ClientId.class);
         service.on(RequestOpened.class, (opened, call) -> opened(opened.request(), call));
         service.on(RequestEnded.class, this::ended);
         service.action(AcceptGoods.class, (accept, call) -> undisputed(takeAsBuyer(accept.request(), call), call));
         service.timer(WindowEnd.class, (end, call) -> undisputed(take(end.request, call), call));
         service.event(CourtCommands.TradeSettled.class);
-        service.timer(HalfTime.class, (half, call) -> checkOvertaken(half.pair));
     }
 
     private void opened(ServiceRequest request, Invocation call) {
@@ -84,9 +95,9 @@ final class DisputeWindows {
                 "too many trades are within their dispute windows: accept goods, or order again later");
         Pair pair = new Pair(request.provider(), request.buyer());
         if (!watches.contains(pair)) {
-            TimerId halfTime =
-                    call.afterMicros((terms.deadlineMicros() - terms.publishedAtMicros()) / 2, new HalfTime(pair));
-            watches.put(pair, new Watch(terms.number(), halfTime, Optional.empty()));
+            long halfTimeMicros = LongMath.mean(terms.publishedAtMicros(), terms.deadlineMicros());
+            watches.put(pair, new Watch(terms.number(), halfTimeMicros, /* isOvertaken= */ false));
+            unpassed.put(QueuePlace.of(terms), request.buyer());
         }
     }
 
@@ -100,14 +111,19 @@ final class DisputeWindows {
                 || (scores.hasRoom(seller) && windows.size() + openCases.getAsInt() < tradesMax);
     }
 
-    private void checkOvertaken(Pair pair) {
-        Watch watch = watches.get(pair).orElseThrow();
-        watches.put(pair, new Watch(watch.requestNumber, watch.halfTime, Optional.of(isOvertaken(pair, watch))));
-    }
-
-    /** One clock reading may pass both half time and the deadline. All replies so far then came before half time. */
-    private boolean isOvertaken(Pair pair, Watch watch) {
-        return watch.isOvertaken.orElseGet(() -> availabilities.hasAnsweredAfter(pair.seller, watch.requestNumber));
+    /** A reply passes each earlier request once, and a seller has at most 1,024 open ones. */
+    private void passEarlierRequests(RequestTerms replied, Invocation call) {
+        List<QueuePlace> earlier = unpassed.withPrefix(replied.provider(), replied.type())
+                .before(QueuePlace.of(replied))
+                .keys()
+                .toList();
+        for (QueuePlace place : earlier) {
+            Pair pair = new Pair(place.seller, unpassed.remove(place).orElseThrow());
+            Watch watch = watches.get(pair).orElseThrow();
+            if (call.nowMicros() < watch.halfTimeMicros) {
+                watches.put(pair, new Watch(watch.requestNumber, watch.halfTimeMicros, /* isOvertaken= */ true));
+            }
+        }
     }
 
     private void ended(RequestEnded end, Invocation call) {
@@ -117,10 +133,11 @@ final class DisputeWindows {
                 .filter(open -> open.requestNumber == request.terms().number());
         if (watch.isPresent()) {
             watches.remove(pair);
-            call.cancel(watch.get().halfTime);
+            unpassed.remove(QueuePlace.of(request.terms()));
         }
         if (request.state() == RequestState.REPLIED) {
             availabilities.replied(request.terms(), call);
+            passEarlierRequests(request.terms(), call);
             if (watch.isPresent()) {
                 scores.observe(denialScore(request), /* isBad= */ false, call);
             }
@@ -138,7 +155,7 @@ final class DisputeWindows {
         if (isOverdue || request.state() == RequestState.DECLINED) {
             availabilities.failed(request.provider());
         }
-        if (isOverdue && watch.filter(expired -> isOvertaken(pair, expired)).isPresent()) {
+        if (isOverdue && watch.filter(Watch::isOvertaken).isPresent()) {
             open(end, denialScore(request), call);
         }
     }

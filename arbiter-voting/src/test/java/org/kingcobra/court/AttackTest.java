@@ -75,4 +75,19 @@ class AttackTest {
         assertEquals(Outcome.UPHELD, court.outcome(number));
         court.assertSound();
     }
+
+    /** A rival floods the queue of one type, so that its last order expires, and buys of an idle type meanwhile. */
+    @Test
+    void replyOfAnotherTypeOvertakesNothing() {
+        CourtFixture court = withRoll(5, 0);
+        Party seller = court.seller("seller", 0);
+        Party rival = court.party("rival", 100);
+        defineAndOffer(seller, DISPUTABLE);
+
+        RequestId queued = rival.order(seller);
+        seller.reply(rival.order(OTHER, Optional.of(seller.key), PRICE).id(), GOOD);
+        court.pass(FRAME);
+
+        assertRefused(CourtStatus.NOT_DISPUTABLE, rival.client, new Dispute(queued, Digest.ZERO));
+    }
 }
