@@ -23,7 +23,6 @@ import org.kingcobra.request.RequestService;
 import org.kingcobra.request.RequestService.RequestEnded;
 import org.kingcobra.request.RequestState;
 import org.kingcobra.request.RequestTerms;
-import org.kingcobra.request.RequestType;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.TypeId;
 
@@ -65,6 +64,9 @@ final class DisputeWindows {
     /** The buyers of the watched requests that no reply has passed yet. */
     private final ServiceMap<QueuePlace, ClientId> unpassed;
 
+    /** The name that the type of each open request had when it was ordered. Its definer may delete or redefine a type. */
+    private final ServiceMap<RequestId, String> typeNames;
+
     /** The tests by an honest seller's share of defects. This cache is no state, because it follows from its keys. */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
 
@@ -76,8 +78,12 @@ final class DisputeWindows {
         windows = service.map("windows", RequestId.class, Window.class);
         watches = service.map("watches", Pair.class, Watch.class);
         unpassed = service.map("unpassed-watches", QueuePlace.class, ClientId.class);
+        typeNames = service.map("type-names", RequestId.class, String.class);
         service.on(RequestOpened.class, (opened, call) -> opened(opened.request(), call));
-        service.on(RequestEnded.class, this::ended);
+        service.on(RequestEnded.class, (end, call) -> {
+            ended(end, call);
+            typeNames.remove(end.request().id());
+        });
         service.action(AcceptGoods.class, (accept, call) -> undisputed(takeAsBuyer(accept.request(), call), call));
         service.timer(WindowEnd.class, (end, call) -> undisputed(take(end.request, call), call));
         service.event(CourtCommands.TradeSettled.class);
@@ -93,6 +99,9 @@ final class DisputeWindows {
                 hasRoom(request.provider(), call),
                 MarketStatus.PROVIDER_BUSY,
                 "too many trades are within their dispute windows: accept goods, or order again later");
+        typeNames.put(
+                request.id(),
+                call.service(RequestService.class).type(terms.type()).orElseThrow().name());
         Pair pair = new Pair(request.provider(), request.buyer());
         if (!watches.contains(pair)) {
             long halfTimeMicros = LongMath.mean(terms.publishedAtMicros(), terms.deadlineMicros());
@@ -179,10 +188,7 @@ final class DisputeWindows {
                 score.offence().name(),
                 request.buyer(),
                 request.provider(),
-                call.service(RequestService.class)
-                        .type(type)
-                        .map(RequestType::name)
-                        .orElse(type.toString()),
+                typeNames.get(request.id()).orElseThrow(),
                 Optional.of(type),
                 end.body(),
                 isReplied ? Optional.of(request.settlement().reply()) : Optional.empty());

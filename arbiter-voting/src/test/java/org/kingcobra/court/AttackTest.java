@@ -90,4 +90,20 @@ class AttackTest {
 
         assertRefused(CourtStatus.NOT_DISPUTABLE, rival.client, new Dispute(queued, Digest.ZERO));
     }
+
+    /** Judges abstain from a type whose name they do not know. The seller would then be paid, and nothing observed. */
+    @Test
+    void sellerCannotHideFromTheJudgesByDeletingItsType() {
+        CourtFixture court = withRoll(5, 0);
+        Party cheat = court.seller("cheat", 0);
+        Party buyer = court.party("buyer", 100);
+        defineAndOffer(cheat, DISPUTABLE);
+
+        RequestId request = buyer.order(OTHER, Optional.of(cheat.key), PRICE).id();
+        cheat.client.call(new WithdrawOffer(OTHER));
+        cheat.client.call(new DeleteType(OTHER));
+        cheat.reply(request, POOR);
+
+        assertEquals("other", court.openCase(buyer.dispute(request)).matter().subject());
+    }
 }
