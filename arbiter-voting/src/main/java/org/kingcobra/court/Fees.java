@@ -30,7 +30,7 @@ final class Fees {
     }
 
     /**
-     * Takes a fee from the command's client. The accused never lacks it: otherwise a rival could dispute more trades at once
+     * Takes a fee from the command's client. An accused seller never lacks it: otherwise a rival could dispute more trades at once
      * than an honest seller can contest.
      */
     void collect(CourtCase open, int seats, Invocation call) {
@@ -38,7 +38,7 @@ final class Fees {
         try {
             treasury.collect(fee, call);
         } catch (RefusedException unpaid) {
-            if (!call.client().equals(open.matter().accused())) {
+            if (open.request().isEmpty() || !call.client().equals(open.matter().accused())) {
                 throw unpaid;
             }
             chargeBond(open, seats);

@@ -106,4 +106,21 @@ class AttackTest {
 
         assertEquals("other", court.openCase(buyer.dispute(request)).matter().subject());
     }
+
+    record AccuseOneself() implements Command<Long> {}
+
+    private static final class Confessional {
+        Confessional(Definition service) {
+            service.command(
+                    AccuseOneself.class,
+                    (unused, call) -> Offence.named("littering").ask(call, call.client(), "Is this litter?", GOOD));
+        }
+    }
+
+    /** Keys cost nothing, so free questions would keep the whole roll busy, and leave no room for other questions. */
+    @Test
+    void questionAboutOneselfIsNotFree() {
+        CourtFixture court = withRoll(5, 0, Services.mount(Confessional::new));
+        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.party("stranger", 0).client, new AccuseOneself());
+    }
 }
