@@ -70,7 +70,8 @@ final class DisputeWindows {
     /** The tests by an honest seller's share of defects. This cache is no state, because it follows from its keys. */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
 
-    DisputeWindows(Definition service, Availabilities availabilities, Scores scores, IntSupplier openCases, int tradesMax) {
+    DisputeWindows(
+            Definition service, Availabilities availabilities, Scores scores, IntSupplier openCases, int tradesMax) {
         this.tradesMax = tradesMax;
         this.availabilities = availabilities;
         this.scores = scores;
@@ -101,7 +102,10 @@ final class DisputeWindows {
                 "too many trades are within their dispute windows: accept goods, or order again later");
         typeNames.put(
                 request.id(),
-                call.service(RequestService.class).type(terms.type()).orElseThrow().name());
+                call.service(RequestService.class)
+                        .type(terms.type())
+                        .orElseThrow()
+                        .name());
         Pair pair = new Pair(request.provider(), request.buyer());
         if (!watches.contains(pair)) {
             long halfTimeMicros = LongMath.mean(terms.publishedAtMicros(), terms.deadlineMicros());
@@ -115,7 +119,8 @@ final class DisputeWindows {
      * own trades, and be paid for anything. Such a flood still leaves each other seller its share.
      */
     private boolean hasRoom(ClientId seller, Invocation call) {
-        int trades = scores.unobserved(seller) + call.service(RequestService.class).openRequests(seller);
+        int trades =
+                scores.unobserved(seller) + call.service(RequestService.class).openRequests(seller);
         return trades <= CourtLimits.TRADES_OF_EACH_SELLER
                 || (scores.hasRoom(seller) && windows.size() + openCases.getAsInt() < tradesMax);
     }

@@ -90,8 +90,7 @@ final class Scores {
 
     /** Whether another trade of this key may queue. The requests that are open may still exceed the limits. */
     boolean hasRoom(ClientId key) {
-        return queued.size() < CourtLimits.UNOBSERVED
-                && unobserved(key) < CourtLimits.UNOBSERVED_PER_SELLER;
+        return queued.size() < CourtLimits.UNOBSERVED && unobserved(key) < CourtLimits.UNOBSERVED_PER_SELLER;
     }
 
     /** How many observations of a key wait for the test. Each of its dispute windows and cases has one. */

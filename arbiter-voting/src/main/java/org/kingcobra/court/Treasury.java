@@ -49,8 +49,10 @@ final class Treasury {
     private void payOut(DebtDue due, Invocation call) {
         long amount = debts.get(due.payee).orElseThrow();
         try {
-            call.call(due.payee.equals(ACCOUNT) ? new Money.Burn(amount) : new Money.Payout(due.payee, amount));
+            long paid =
+                    call.call(due.payee.equals(ACCOUNT) ? new Money.Burn(amount) : new Money.Payout(due.payee, amount));
             debts.remove(due.payee);
+            pay(due.payee, amount - paid, call);
         } catch (RefusedException notNow) {
             call.after(RETRY, due);
         }

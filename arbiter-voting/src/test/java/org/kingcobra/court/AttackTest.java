@@ -1,37 +1,10 @@
 package org.kingcobra.court;
 
-import java.util.Collections;
-import org.kingcobra.bft.Command;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.request.MarketCommands.DeleteType;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.court.CourtCommands.Dispute;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import org.kingcobra.court.CourtCommands.Join;
-import org.kingcobra.court.CourtCommands.Leave;
-import org.kingcobra.mac.LedgerStatus;
-import java.util.List;
-import java.util.stream.Stream;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.mac.LedgerCommands.Mint;
-import java.util.Optional;
-import org.kingcobra.bft.RefusedException;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.bft.service.Services;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
-import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.court.CourtFixture.FRAME;
 import static org.kingcobra.court.CourtFixture.GOOD;
-import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.HONEST;
 import static org.kingcobra.court.CourtFixture.POOR;
 import static org.kingcobra.court.CourtFixture.PRICE;
@@ -40,8 +13,33 @@ import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.micros;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.Leave;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
 
 /** Attacks on the court that once worked. */
 class AttackTest {
@@ -56,20 +54,22 @@ class AttackTest {
     @Test
     void floodOfTradesEndsNoWindowAndLeavesEachSellerItsShare() {
         int tradesMax = 8;
-        CourtFixture court =
-                new CourtFixture(Collections.nCopies(5, HONEST), rules -> Court.mount(rules, tradesMax));
+        CourtFixture court = new CourtFixture(Collections.nCopies(5, HONEST), rules -> Court.mount(rules, tradesMax));
         Party cheat = court.seller("cheat", 0);
         Party honest = court.seller("honest", 0);
         Party puppet = court.party("puppet", 0);
         Party buyer = court.party("buyer", 100);
-        List<RequestId> flood = Stream.generate(() -> puppet.order(cheat)).limit(tradesMax).toList();
+        List<RequestId> flood =
+                Stream.generate(() -> puppet.order(cheat)).limit(tradesMax).toList();
         RequestId poor = buyer.buy(cheat, POOR);
         flood.forEach(request -> cheat.reply(request, GOOD));
 
         long number = buyer.dispute(poor);
-        assertTrue(assertThrows(RefusedException.class, () -> puppet.order(cheat)).is(MarketStatus.PROVIDER_BUSY));
+        assertTrue(
+                assertThrows(RefusedException.class, () -> puppet.order(cheat)).is(MarketStatus.PROVIDER_BUSY));
         IntStream.range(0, 4).forEach(trade -> buyer.order(honest));
-        assertTrue(assertThrows(RefusedException.class, () -> buyer.order(honest)).is(MarketStatus.PROVIDER_BUSY));
+        assertTrue(
+                assertThrows(RefusedException.class, () -> buyer.order(honest)).is(MarketStatus.PROVIDER_BUSY));
         court.run();
 
         assertEquals(Outcome.UPHELD, court.outcome(number));
@@ -122,5 +122,29 @@ class AttackTest {
     void questionAboutOneselfIsNotFree() {
         CourtFixture court = withRoll(5, 0, Services.mount(Confessional::new));
         assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.party("stranger", 0).client, new AccuseOneself());
+    }
+
+    /** Two members pay their bonds in small coins, and get large ones back. One payment holds at most 4,096 coins. */
+    @Test
+    void smallCoinsInTheCourtsAccountLockNoBond() {
+        long bond = 5_000;
+        CourtFixture court = new CourtFixture(List.of(), rules -> Court.mount(rules.withBond(bond)));
+        Party honest = court.party("honest", 0);
+        court.authority.call(new Mint(bond, 1, honest.key));
+        honest.client.call(new Join("honest"));
+        List<Party> attackers = List.of(court.party("first", 0), court.party("second", 0));
+        attackers.forEach(attacker -> court.authority.call(new Mint(1_000, 1, attacker.key)));
+        for (Party attacker : attackers) {
+            court.authority.call(new Mint(1, 4_000, attacker.key));
+            attacker.client.call(new Join("attacker"));
+            attacker.client.call(new Leave());
+        }
+        honest.client.call(new Leave());
+
+        court.pass(CourtRules.NOTICE);
+        court.pass(Duration.ZERO);
+
+        assertEquals(bond, honest.balance());
+        court.assertSound();
     }
 }

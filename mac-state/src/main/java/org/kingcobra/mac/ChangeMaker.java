@@ -44,6 +44,23 @@ final class ChangeMaker {
      * @throws RefusedException if there are none; the command must then be undone, because it may have made change
      */
     List<Long> exactly(int holder, long amount, boolean toNewcomer, Stamp stamp) {
+        List<Integer> chosen = collect(search(holder, amount, toNewcomer, Integer.MAX_VALUE), amount, stamp);
+        RefusedException.unless(
+                chosen.size() <= COINS_MAX
+                        && chosen.stream().mapToLong(coin -> state.value(coin)).sum() == amount,
+                LedgerStatus.AMOUNT_NOT_PAYABLE);
+        return chosen.stream().map(Integer::longValue).toList();
+    }
+
+    /** As {@link #exactly}, but the coins may be worth less. The search also ends once it has found {@link #COINS_MAX}. */
+    List<Long> instalment(int holder, long amount, boolean toNewcomer, Stamp stamp) {
+        List<Integer> chosen = collect(search(holder, amount, toNewcomer, COINS_MAX), amount, stamp);
+        RefusedException.unless(!chosen.isEmpty(), LedgerStatus.AMOUNT_NOT_PAYABLE);
+        return chosen.stream().limit(COINS_MAX).map(Integer::longValue).toList();
+    }
+
+    /** Lists coins that may move now by denomination, until they are worth the amount or there are enough of them. */
+    private List<List<Integer>> search(int holder, long amount, boolean toNewcomer, int enoughCoins) {
         RefusedException.unless(amount > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         long balance = holder == 0 ? 0 : state.participants.balance(holder);
         if (balance < amount) {
@@ -54,13 +71,11 @@ final class ChangeMaker {
         int end = state.coins.count() + 1;
         for (int from = 1; from < end && largestSum(movable) < amount; from += COINS_PER_CHARGE) {
             addMovable(movable, holder, from, Math.min(end, from + COINS_PER_CHARGE), toNewcomer);
+            if (movable.stream().mapToInt(List::size).sum() >= enoughCoins) {
+                break;
+            }
         }
-        List<Integer> chosen = collect(movable, amount, stamp);
-        RefusedException.unless(
-                chosen.size() <= COINS_MAX
-                        && chosen.stream().mapToLong(coin -> state.value(coin)).sum() == amount,
-                LedgerStatus.AMOUNT_NOT_PAYABLE);
-        return chosen.stream().map(Integer::longValue).toList();
+        return movable;
     }
 
     private void addMovable(List<List<Integer>> movable, int holder, int from, int to, boolean toNewcomer) {

@@ -55,11 +55,14 @@ public final class Money {
                 .bytes());
     }
 
-    /** As {@link Pay}, out of the calling service's own {@link #account}. */
-    public record Payout(ClientId payee, long amount) implements Command<Done> {}
+    /**
+     * Pays out of the calling service's own {@link #account}, and answers with the value that it has paid. That is less than
+     * the amount if 4,096 coins do not make it up, as in an account that others have filled with small coins. Ask again for the rest.
+     */
+    public record Payout(ClientId payee, long amount) implements Command<Long> {}
 
-    /** Retires exactly an amount out of the calling service's own {@link #account}. */
-    public record Burn(long amount) implements Command<Done> {}
+    /** As {@link Payout}, and retires the coins. */
+    public record Burn(long amount) implements Command<Long> {}
 
     /** An open escrow, and the value that its payee gets on release. */
     public record Held(EscrowId escrow, long value) {}

@@ -4,7 +4,6 @@ import com.google.common.math.LongMath;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
@@ -47,23 +46,24 @@ final class ServicePayments {
         return state.value(coins);
     }
 
-    Done payOut(Money.Payout payout, Invocation call) {
+    long payOut(Money.Payout payout, Invocation call) {
         int account = account(call);
-        List<Long> coins = choose(account, payout.payee(), payout.amount(), call);
+        boolean toNewcomer = state.participants.number(payout.payee()) == 0;
+        List<Long> coins = selection.instalment(account, payout.amount(), toNewcomer, stamp(call));
         escrowDesk
                 .pay(account, payout.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
-        return Done.DONE;
+        return state.value(coins);
     }
 
-    Done burn(Money.Burn burn, Invocation call) {
+    long burn(Money.Burn burn, Invocation call) {
         int account = account(call);
-        selection
-                .exactly(account, burn.amount(), /* toNewcomer= */ false, stamp(call))
-                .forEach(coin -> reaper.retire(coin.intValue()));
-        state.books.debit(account, burn.amount());
-        state.books.retire(burn.amount());
-        return Done.DONE;
+        List<Long> coins = selection.instalment(account, burn.amount(), /* toNewcomer= */ false, stamp(call));
+        long value = state.value(coins);
+        coins.forEach(coin -> reaper.retire(coin.intValue()));
+        state.books.debit(account, value);
+        state.books.retire(value);
+        return value;
     }
 
     Money.Held hold(Money.Hold hold, Invocation call) {
