@@ -103,6 +103,11 @@ public final class FlowPicture {
         return new FlowPicture(graph, marked).svg.end();
     }
 
+    /** The text of each picture's style element. A page's Content-Security-Policy needs its hash. */
+    public static String styleSheet() {
+        return Svg.STYLE;
+    }
+
     private MoneyFlowGraph<Integer> group(MoneyFlowGraph<String> whole, Set<String> marked) {
         List<String> bySize = whole.parties().stream()
                 .sorted(Comparator.comparingLong(party -> -whole.turnover(party)))

@@ -17,7 +17,7 @@ final class Svg {
             "#5560c9");
     private static final Pattern UNPRINTABLE =
             Pattern.compile("[\\p{Cc}\\p{Cs}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}\\x{FFFE}\\x{FFFF}]");
-    private static final String STYLE = """
+    static final String STYLE = """
             .kc{font:13px system-ui,'Segoe UI',Helvetica,Arial,sans-serif}.kc text{fill:#1f2937}
             .kc .title{font-size:18px;font-weight:700}.kc .dim{fill:#64707f}.kc .grid{stroke:#e5e9ee}
             .kc .flag{fill:#c62828;font-weight:700}

@@ -33,12 +33,12 @@ public final class HopReader implements Iterator<CoinMove> {
     public static final int PAGE_HOPS_MAX = 8_192;
 
     private final Function<ByteString, Reply> read;
-    private final long total;
     private final ClientId mint;
     private final Interner<ClientId> keys = Interners.newStrongInterner();
     private final List<ClientId> holders = new ArrayList<>();
     private final ArrayDeque<CoinMove> page = new ArrayDeque<>();
     private long[] values = {};
+    private long total;
     private long fetched;
 
     /**
@@ -56,6 +56,11 @@ public final class HopReader implements Iterator<CoinMove> {
     /** The number of hops that this reader yields. */
     public long total() {
         return total;
+    }
+
+    /** Extends the reader to the hops that the ledger has now. It costs one query. */
+    public void extend() {
+        total = ask(new HopCount()).hops();
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class GroupFileOptions {
     }
 
     /** Reports a bad option or file as a usage error. */
-    static <T> T checked(Supplier<T> action) throws UsageException {
+    public static <T> T checked(Supplier<T> action) throws UsageException {
         try {
             return action.get();
         } catch (IllegalArgumentException | GroupStartException e) {

@@ -1,0 +1,118 @@
+package org.kingcobra.cli.console;
+
+import com.google.protobuf.ByteString;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "console",
+        description =
+                "Serves one live, read-only page on loopback: who is corrupt and why, and the state of the group.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class ConsoleCommand implements Callable<Integer> {
+    private static final int PORT_MAX = 65_535;
+    private static final int TIMEOUT_SECONDS_MAX = 600;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private GroupFileOptions group;
+
+    @Option(names = "--port", paramLabel = "N", description = "on 127.0.0.1; 0 takes a free one (default: 8035)")
+    private int port = 8_035;
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "reads with the key NAME.p12; a group that serves only listed clients needs that")
+    private Optional<String> reader = Optional.empty();
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "NAME",
+            split = ",",
+            description = "the names or keys from which merit flows (default: all clients in the file)")
+    private List<String> seeds = new ArrayList<>();
+
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for an answer (default: 5)")
+    private int timeoutSeconds = 5;
+
+    /** Serves until the process ends, or the thread is interrupted. The group need not run yet. */
+    @Override
+    public Integer call() throws UsageException {
+        if (port < 0 || port > PORT_MAX) {
+            throw new UsageException("expected a --port of 0 to " + PORT_MAX + ", got " + port);
+        } else if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_SECONDS_MAX) {
+            throw new UsageException(
+                    "expected a --timeout of 1 to " + TIMEOUT_SECONDS_MAX + " seconds, got " + timeoutSeconds);
+        }
+        GroupConfig config = group.load();
+        Set<ClientId> seedKeys = seedKeys(config);
+        ClientOptions options =
+                ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
+        Identity identity =
+                GroupFileOptions.checked(() -> reader.map(config::identity).orElseGet(Identities::generate));
+        try (Client client = Clients.connect(config, identity, options);
+                ConsoleFeed feed = new ConsoleFeed(client, config, seedKeys, Duration.ofSeconds(timeoutSeconds));
+                ConsoleServer server = new ConsoleServer(port, feed)) {
+            PrintWriter out = spec.commandLine().getOut();
+            out.print("The console is at " + server.url() + " until you press Ctrl-C.\n");
+            out.flush();
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ExitCode.OK;
+    }
+
+    private Set<ClientId> seedKeys(GroupConfig config) throws UsageException {
+        Set<ClientId> keys = new TreeSet<>(seeds.isEmpty() ? config.clients().values() : List.of());
+        for (String seed : seeds) {
+            if (config.clients().containsKey(seed)) {
+                keys.add(config.clients().get(seed));
+            } else if (seed.matches("\\p{XDigit}{64}")) {
+                keys.add(new ClientId(ByteString.fromHex(seed)));
+            } else {
+                throw new UsageException(
+                        "expected a client's name from group.yaml or a key of 64 hexadecimal digits as a seed, got "
+                                + SafeText.of(seed));
+            }
+        }
+        return keys;
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new ConsoleCommand();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package org.kingcobra.console;
+
+import java.util.Locale;
+import org.kingcobra.bft.EvidenceClass;
+
+/** The look and the words of the three kinds of evidence. Each has a colour and a shape of its own. */
+enum EvidenceStyle {
+    PROOF("Proof", "Code has verified the evidence."),
+    STATISTICS("Statistics", "A test raised an alarm. It can err, at a stated rate."),
+    TESTIMONY("Testimony", "People settled a case. One case suspends nobody.");
+
+    final String title;
+    final String meaning;
+
+    EvidenceStyle(String title, String meaning) {
+        this.title = title;
+        this.meaning = meaning;
+    }
+
+    static EvidenceStyle of(EvidenceClass evidence) {
+        return evidence == EvidenceClass.PROOF ? PROOF : evidence == EvidenceClass.STATISTICAL ? STATISTICS : TESTIMONY;
+    }
+
+    String cssClass() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    Html badge() {
+        return Html.of("<span class='badge kind {}'>{}</span>", cssClass(), cssClass());
+    }
+}
