@@ -10,7 +10,7 @@
     </parent>
     <artifactId>arbiter-voting</artifactId>
     <name>KingCobra :: arbiter-voting</name>
-    <description>Requests, topics, problem reports and the arbiters who judge them.</description>
+    <description>A market of requests and replies, its court, and advice on whom to trust.</description>
 
     <properties>
         <module.name>org.kingcobra.arbiter</module.name>
@@ -36,17 +36,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>io.github.ascopes</groupId>
-                <artifactId>protobuf-maven-plugin</artifactId>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-antrun-plugin</artifactId>
-            </plugin>
-        </plugins>
-    </build>
 </project>

@@ -128,10 +128,6 @@ public final class MarketClient {
         return client.submit(new ListOpenRequests(type, id()));
     }
 
-    public CompletableFuture<Answer<ReportId>> report(Complaint complaint) {
-        return client.submit(complaint);
-    }
-
     /** Answers with the suggestion's number. */
     public CompletableFuture<Answer<Long>> suggest(String text) {
         return client.submit(new MakeSuggestion(text));

@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The market's commands, queries and answers, beside {@link PurchaseOrder} and {@link Complaint}. Send them with
+ * The market's commands, queries and answers, beside {@link PurchaseOrder} . Send them with
  * {@link Client#call} or through a {@link MarketClient}. A constructor throws an {@link IllegalArgumentException} for an
  * argument outside the {@link MarketLimits}.
  */

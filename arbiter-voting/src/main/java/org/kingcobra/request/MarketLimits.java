@@ -47,19 +47,10 @@ public final class MarketLimits {
     public static final long BOOT_AHEAD_MICROS_MAX = DAY_MICROS;
     /** Floors under the ids of forgotten requests, each shared by the buyers' nodes that hash to it. */
     public static final int FLOORS = 65_536;
-    /** Closed requests are remembered so long, if no more than {@link #CLOSED_REQUESTS}: the time to report a problem. */
+    /** Closed requests are remembered so long, if no more than {@link #CLOSED_REQUESTS}. */
     public static final long CLOSED_REQUEST_MICROS = 7 * DAY_MICROS;
 
     public static final int CLOSED_REQUESTS = 4_096;
-
-    public static final int EVIDENCE_PIECES = 16;
-    public static final int EVIDENCE_BYTES = 64 << 10;
-    /** Reports of one complainant within {@link #REPORT_WINDOW_MICROS}. */
-    public static final int REPORTS_PER_WINDOW = 16;
-
-    public static final long REPORT_WINDOW_MICROS = HOUR_MICROS;
-    /** Complainants whose reports are counted at a time; beyond, the window that would end first ends. */
-    public static final int REPORT_WINDOWS = 16_384;
 
     public static final int TOPICS_PER_CLIENT = 64;
     public static final int TOPICS = 1_024;

@@ -50,11 +50,6 @@ public enum MarketStatus {
     CHARGE_ABOVE_THE_PRICE_AGREED,
     CHARGE_BELOW_THE_PRICE_AGREED,
 
-    ACCUSES_HERSELF,
-    /** Complainant and accused are not the buyer and the provider of the request. */
-    NOT_THE_PARTIES,
-    ALREADY_REPORTED,
-
     TOPIC_UNKNOWN,
     TOPIC_ALREADY_EXISTS,
     NOT_SUBSCRIBED,

@@ -130,11 +130,6 @@ final class RequestBook {
         return closed;
     }
 
-    void setGrievances(RequestId id, Grievances grievances) {
-        StoredRequest stored = requests.get(id).orElseThrow();
-        requests.put(id, new StoredRequest(stored.request().with(grievances), stored.timer()));
-    }
-
     private void forget(RequestId id, Invocation call) {
         StoredRequest stored = requests.remove(id).orElseThrow();
         check(!stored.request().isOpen(), "%s is forgotten while it is open", id);

@@ -3,7 +3,6 @@ package org.kingcobra.request;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
@@ -11,7 +10,6 @@ import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.EscrowRefunded;
@@ -21,8 +19,8 @@ import org.kingcobra.mac.Ledger;
 
 /**
  * The market, as a typed service above the ledger. It handles the {@link MarketCommands}, and refuses with a
- * {@link MarketStatus}. Services above it hear {@link ProblemReported}, {@link RequestReplied} and {@link RequestExpired}.
- * They may ban a client from the market, and look up the facts of a case.
+ * {@link MarketStatus}. Services above it hear {@link RequestEnded}. In a group with a court, only keys in
+ * {@link Standing#GOOD} standing may offer, and a type may have a dispute window ({@link MarketCourt}).
  */
 public final class RequestService {
     /** The market's place in the order of services, and the issuer of its escrows. */
@@ -30,21 +28,16 @@ public final class RequestService {
 
     public static final String NAME = "request";
 
-    private final ServiceMap<ClientId, Done> refused;
     private final Registry registry;
     private final RequestBook book;
     private final Requests requests;
-    private final Reports reports;
 
-    private RequestService(Definition definition, ClientId suggestionAuthority) {
-        definition.capacity(MarketLimits.CAPACITY_BYTES);
-        refused = definition.map("refused", ClientId.class, Done.class);
-        Definition service =
-                definition.guardedBy(call -> call.require(!isRefused(call.client()), MarketStatus.SERVICE_REFUSED));
+    private RequestService(Definition service, ClientId suggestionAuthority) {
+        service.capacity(MarketLimits.CAPACITY_BYTES);
         registry = new Registry(service);
         book = new RequestBook(service);
-        requests = new Requests(service, book, registry, this::isRefused);
-        reports = new Reports(service, book);
+        requests = new Requests(service, book, registry);
+
         var unusedTopics = new Topics(service);
         var unusedQueues = new Queues(service);
         var unusedSuggestions = new Suggestions(service, suggestionAuthority);
@@ -63,10 +56,10 @@ public final class RequestService {
         return Services.mount(TAG, NAME, service -> new RequestService(service, suggestionAuthority));
     }
 
-    /** A joint transaction is a trade, so a refused client may neither send nor sign one. */
-    private void admit(JointTransaction trade, Invocation call) {
+    /** A joint transaction is a trade, so a suspended client may neither send nor sign one. */
+    private static void admit(JointTransaction trade, Invocation call) {
         Stream.concat(Stream.of(call.client()), trade.signers().stream())
-                .filter(party -> isRefused(party) || call.standing(party) == Standing.SUSPENDED)
+                .filter(party -> call.standing(party) == Standing.SUSPENDED)
                 .findFirst()
                 .ifPresent(party -> {
                     throw new RefusedException(MarketStatus.SERVICE_REFUSED, party + " may not trade");
@@ -85,28 +78,6 @@ public final class RequestService {
     /** The ledger lets the parties end any escrow. That of a request must end with the request. */
     private static void requireForeign(EscrowId escrow, Invocation call) {
         call.require(Payments.request(escrow).isEmpty(), MarketStatus.ESCROW_IS_A_REQUESTS);
-    }
-
-    /**
-     * A sanction: the market refuses this client's commands, its replies included, until {@link #readmit}. The caller
-     * bounds how many clients are refused, and for how long.
-     */
-    public void refuse(ClientId client) {
-        refused.put(client, Done.DONE);
-    }
-
-    /** Ends the sanction, however often it was imposed. */
-    public void readmit(ClientId client) {
-        refused.remove(client);
-    }
-
-    public boolean isRefused(ClientId client) {
-        return refused.contains(client);
-    }
-
-    /** Lets a complainant report a request again, because the service above had no room for the case. */
-    public void reopenReport(RequestId id, ClientId complainant) {
-        reports.reopen(id, complainant);
     }
 
     /** A request with its parties, terms and end, while it is remembered ({@link MarketLimits#CLOSED_REQUEST_MICROS}). */
@@ -146,12 +117,6 @@ public final class RequestService {
     public Optional<RequestType> type(TypeId type) {
         return registry.type(type);
     }
-
-    /** Nobody replied in time: the buyer has their money back. A silent provider and lost messages look the same. */
-    public record RequestExpired(RequestId request, ClientId provider, long priceRefunded) implements DomainEvent {}
-
-    /** The reply was accepted and paid, in the same command. */
-    public record RequestReplied(RequestId request, ClientId provider, long priceCharged) implements DomainEvent {}
 
     /**
      * A request has ended in any way.

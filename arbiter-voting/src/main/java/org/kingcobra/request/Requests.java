@@ -5,7 +5,6 @@ import static org.kingcobra.bft.model.Invariants.check;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
@@ -20,8 +19,6 @@ import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.MarketEvents.RequestOpened;
 import org.kingcobra.request.RequestService.RequestEnded;
-import org.kingcobra.request.RequestService.RequestExpired;
-import org.kingcobra.request.RequestService.RequestReplied;
 
 /**
  * Service requests from publication to their one end (M-REQ-07). Money moves in the same command: the price of an open
@@ -45,13 +42,12 @@ final class Requests {
     private final Definition service;
     private final RequestBook book;
     private final Registry registry;
-    private final Predicate<ClientId> isRefused;
 
-    Requests(Definition service, RequestBook book, Registry registry, Predicate<ClientId> isRefused) {
+    Requests(Definition service, RequestBook book, Registry registry) {
         this.service = service;
         this.book = book;
         this.registry = registry;
-        this.isRefused = isRefused;
+
         service.command(PurchaseOrder.class, this::publish);
         service.command(ReplyToRequest.class, this::reply);
         service.command(DeclineRequest.class, this::decline);
@@ -83,7 +79,7 @@ final class Requests {
                 content,
                 call.nextId(),
                 registry.requireType(order.type(), order.schema()).terms());
-        ServiceRequest request = new ServiceRequest(id, terms, order.body(), Settlement.OPEN, Grievances.NONE);
+        ServiceRequest request = new ServiceRequest(id, terms, order.body(), Settlement.OPEN);
         Optional<RequestId> displaced = book.open(request, call.afterMicros(frameMicros, new RequestDeadline(id)));
         Payments.hold(call, id, terms, order.coins());
         displaced.ifPresent(cheapest -> expire(cheapest, call));
@@ -138,8 +134,8 @@ final class Requests {
                 .map(Candidate::offer);
     }
 
-    private boolean maySell(ClientId provider, Invocation call) {
-        return call.standing(provider) == Standing.GOOD && !isRefused.test(provider);
+    private static boolean maySell(ClientId provider, Invocation call) {
+        return call.standing(provider) == Standing.GOOD;
     }
 
     private ServiceRequest reply(ReplyToRequest reply, Invocation call) {
@@ -150,7 +146,7 @@ final class Requests {
         if (!request.terms().typeTerms().isDisputable()) {
             Payments.release(call, request);
         }
-        call.emit(new RequestReplied(request.id(), request.provider(), reply.charge()));
+
         return close(request, Settlement.replied(reply.charge(), call.nowMicros(), reply.goods()), call);
     }
 
@@ -173,21 +169,15 @@ final class Requests {
     private void expire(RequestId id, Invocation call) {
         ServiceRequest request = book.get(id).orElseThrow();
         Payments.refund(call, request);
-        closeAsExpired(request, call);
+        close(request, Settlement.expired(call.nowMicros()), call);
     }
 
     /** The ledger has refunded the price at the deadline. Nothing happens if the request has ended before. */
     void refunded(RequestId id, Invocation call) {
         book.get(id).filter(ServiceRequest::isOpen).ifPresent(request -> {
             check(call.nowMicros() >= request.terms().deadlineMicros(), "%s is refunded before its deadline", id);
-            closeAsExpired(request, call);
+            close(request, Settlement.expired(call.nowMicros()), call);
         });
-    }
-
-    private void closeAsExpired(ServiceRequest request, Invocation call) {
-        close(request, Settlement.expired(call.nowMicros()), call);
-        call.emit(new RequestExpired(
-                request.id(), request.provider(), request.terms().price()));
     }
 
     private ServiceRequest close(ServiceRequest request, Settlement end, Invocation call) {

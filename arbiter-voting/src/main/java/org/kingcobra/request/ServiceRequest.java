@@ -6,12 +6,11 @@ import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * One service request: what was agreed, how it ended, what was told of it. What is paid is what was agreed, or nothing.
+ * One service request: what was agreed, and how it ended. What is paid is what was agreed, or nothing.
  *
  * @param body what is asked for, while the request is open; empty after
  */
-public record ServiceRequest(
-        RequestId id, RequestTerms terms, ByteString body, Settlement settlement, Grievances grievances) {
+public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, Settlement settlement) {
     public ServiceRequest {
         MarketArguments.body(body);
         // value(REQUEST) = value(REPLY), or there is corruption or inflation (M-MAC-06)
@@ -39,10 +38,6 @@ public record ServiceRequest(
     }
 
     ServiceRequest ended(Settlement end) {
-        return new ServiceRequest(id, terms, ByteString.EMPTY, end, grievances);
-    }
-
-    ServiceRequest with(Grievances more) {
-        return new ServiceRequest(id, terms, body, settlement, more);
+        return new ServiceRequest(id, terms, ByteString.EMPTY, end);
     }
 }

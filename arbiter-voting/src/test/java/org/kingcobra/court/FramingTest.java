@@ -22,7 +22,7 @@ import org.kingcobra.court.client.Litigant;
 @Tag("full")
 class FramingTest {
     /** Without the appeals, the first panels' error of 14 % raises an alarm within this many trades. */
-    private static final int TRADES = 150;
+    private static final int TRADES = 300;
 
     private static final Litigant.Policy NO_APPEAL = new Litigant.Policy() {
         @Override
@@ -39,7 +39,7 @@ class FramingTest {
                 .toList());
         Party seller = court.seller("seller", 0);
         seller.follow(defence);
-        Party rival = court.party("rival", 1_000);
+        Party rival = court.party("rival", 2_000);
         rival.follow(NO_APPEAL);
         for (int trade = 0; trade < TRADES && seller.record().standing() != Standing.SUSPENDED; trade++) {
             rival.dispute(rival.buy(seller, GOOD));
@@ -53,7 +53,7 @@ class FramingTest {
     void rivalLosesItsMoneyAndSuspendsNobody() {
         CourtFixture court = siege(Litigant.Policy.DEFAULT);
         assertEquals(List.of(), court.convictions());
-        assertEquals(1_000 - 5 * TRADES, court.ledger().balance(key("rival")));
+        assertEquals(2_000 - 5 * TRADES, court.ledger().balance(key("rival")));
         assertEquals(PRICE * TRADES, court.ledger().balance(key("seller")));
         long appeals = court.verdicts.stream()
                 .filter(verdict ->

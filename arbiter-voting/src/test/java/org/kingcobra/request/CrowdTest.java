@@ -24,7 +24,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.request.RequestService.RequestExpired;
 
 /** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */
 @Tag("full")
@@ -118,7 +117,7 @@ class CrowdTest {
         ServiceRequest paid = bench.published(1);
         assertEquals(RequestState.OPEN, bench.request(paid.id()).state());
         assertEquals(70, bench.balance(BELLA));
-        assertEquals(1, bench.witness().heard(RequestExpired.class).size());
+        assertEquals(1, bench.witness().ended(RequestState.EXPIRED).size());
         done(bench.client(SALLY).reply(paid.id(), 30, bytes("cut")));
         assertEquals(30, bench.balance(SALLY));
     }
@@ -157,13 +156,6 @@ class CrowdTest {
         ServiceRequest free = done(bench.client(buyer).request(bench.haircut(buyer, provider, List.of())));
         done(bench.client(provider).reply(free.id(), 0, bytes("cut")));
         return free.id();
-    }
-
-    @Test
-    void aCrowdOfComplainantsKeepsNobodyFromReporting() {
-        Complaint complaint = new Complaint(SALLY.id(), Optional.empty(), List.of());
-        bench.crowd(MarketLimits.REPORT_WINDOWS, (somebody, i) -> done(somebody.report(complaint)));
-        done(bench.client(BELLA).report(complaint));
     }
 
     /** Other nodes may share the floor: a new boot is above it. */

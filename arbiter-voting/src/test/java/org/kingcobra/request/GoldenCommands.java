@@ -47,8 +47,7 @@ final class GoldenCommands {
         put(commands, "open-requests", client -> client.openRequests(TYPE));
         commands.put("look-up-type", NamedRequest.payloadOf(new LookUpType(TYPE)));
         put(commands, "look-up", client -> client.lookUp(REQUEST));
-        put(commands, "report", client -> client.report(complaint(Optional.of(REQUEST))));
-        put(commands, "report-without-request", client -> client.report(complaint(Optional.empty())));
+
         put(commands, "suggest", client -> client.suggest("longer leases"));
         put(commands, "accept-suggestion", client -> client.decide(3, true, "good"));
         put(commands, "decline-suggestion", client -> client.decide(3, false, "bad"));
@@ -71,10 +70,6 @@ final class GoldenCommands {
         List<CoinId> coins = List.of(new CoinId(1), new CoinId(300));
         return new PurchaseOrder(
                 MESSAGE, TYPE, provider, 30, coins, 7_200_000_000L, bytes("short, please"), Optional.empty());
-    }
-
-    private static Complaint complaint(Optional<RequestId> about) {
-        return new Complaint(SELLER, about, List.of(bytes("photo"), bytes("receipt")));
     }
 
     private static ClientId key(int first) {

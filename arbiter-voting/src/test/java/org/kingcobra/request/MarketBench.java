@@ -7,8 +7,10 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -22,6 +24,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -62,7 +65,13 @@ final class MarketBench {
     }
 
     /** Stands below the ledger, and knows what a test says. */
-    private record Stakes(Map<ClientId, Long> stakes) implements Service, StakeRegistry {
+    private record Stakes(Map<ClientId, Long> stakes, Set<ClientId> suspended)
+            implements Service, StakeRegistry, Context.StandingRegistry {
+        @Override
+        public Standing standing(ClientId key) {
+            return suspended.contains(key) ? Standing.SUSPENDED : Standing.GOOD;
+        }
+
         @Override
         public Reply apply(Ordered command, Context context) {
             throw new UnsupportedOperationException("nobody asks here");
@@ -83,7 +92,7 @@ final class MarketBench {
         Map<ClientId, Long> stakes = new TreeMap<>();
         return new MarketBench(
                 ServiceHarness.with(
-                        new Mount(1, "stakes", state -> new Stakes(stakes)),
+                        new Mount(1, "stakes", state -> new Stakes(stakes, new TreeSet<>())),
                         Ledger.mount(money),
                         RequestService.mount(AUTHORITY.id()),
                         Witness.MOUNT),
@@ -156,14 +165,12 @@ final class MarketBench {
         return market().request(id).orElseThrow();
     }
 
-    void refuse(Identity who) {
-        assertTrue(harness.execute(AUTHORITY, Witness.TAG, Witness.refusal(who.id()))
-                .isDone());
+    void suspend(Identity who) {
+        harness.service(Stakes.class).suspended.add(who.id());
     }
 
     void readmit(Identity who) {
-        assertTrue(harness.execute(AUTHORITY, Witness.TAG, Witness.readmission(who.id()))
-                .isDone());
+        harness.service(Stakes.class).suspended.remove(who.id());
     }
 
     SortedMap<String, Digest> roots() {

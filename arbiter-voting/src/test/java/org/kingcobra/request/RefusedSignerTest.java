@@ -31,7 +31,7 @@ class RefusedSignerTest {
         JointTransaction terms = buying.propose("", deadline).and(selling.propose("", deadline));
         JointTransaction sale = buying.sign(selling.sign(terms, SALLY), BELLA);
         for (Identity party : List.of(BELLA, SALLY, SIMON)) {
-            bench.refuse(party);
+            bench.suspend(party);
             bench.refused(MarketStatus.SERVICE_REFUSED, () -> wallet(SIMON).commit(sale));
             bench.readmit(party);
         }

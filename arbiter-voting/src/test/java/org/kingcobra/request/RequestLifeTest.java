@@ -33,8 +33,6 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.request.RequestService.RequestExpired;
-import org.kingcobra.request.RequestService.RequestReplied;
 
 class RequestLifeTest {
     private final MarketBench bench = MarketBench.withSally();
@@ -53,8 +51,8 @@ class RequestLifeTest {
         assertEquals(30, bench.balance(SALLY));
         assertEquals(0, bench.ledger().supply().escrowed());
         assertEquals(
-                List.of(new RequestReplied(open.id(), SALLY.id(), 30)),
-                bench.witness().heard(RequestReplied.class));
+                List.of(new RequestService.RequestEnded(replied, open.body())),
+                bench.witness().heard(RequestService.RequestEnded.class));
     }
 
     @Test
@@ -68,9 +66,7 @@ class RequestLifeTest {
         assertEquals(Settlement.expired(START + HOUR), bench.request(open.id()).settlement());
         assertEquals(100, bench.balance(BELLA));
         assertEquals(0, bench.ledger().supply().escrowed());
-        assertEquals(
-                List.of(new RequestExpired(open.id(), SALLY.id(), 30)),
-                bench.witness().heard(RequestExpired.class));
+        assertEquals(List.of(open.id()), bench.witness().ended(RequestState.EXPIRED));
         assertEquals(List.of(bench.request(open.id())), told);
     }
 
@@ -92,7 +88,7 @@ class RequestLifeTest {
         for (int i = 1; i <= 1 + left.size() / inOneAdvance; i++) {
             bench.harness.advanceTo(START + HOUR + i);
         }
-        assertEquals(open.size(), bench.witness().heard(RequestExpired.class).size());
+        assertEquals(open.size(), bench.witness().ended(RequestState.EXPIRED).size());
         assertEquals(0, bench.ledger().supply().escrowed());
     }
 
@@ -216,7 +212,7 @@ class RequestLifeTest {
     @Test
     void whatTheServicesAboveRefuseHasNotHappenedToMoneyOrGoods() {
         ServiceRequest open = bench.published(1);
-        bench.witness().veto(RequestReplied.class);
+        bench.witness().veto(RequestService.RequestEnded.class);
         bench.refused(HostStatus.RESULT_TOO_LARGE, () -> bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
         assertEquals(RequestState.OPEN, bench.request(open.id()).state());
     }

@@ -30,8 +30,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.RequestService.RequestExpired;
-import org.kingcobra.request.RequestService.RequestReplied;
 
 /** Random lives of requests: money and goods change hands together or not at all. */
 class RequestProperties {
@@ -46,8 +44,7 @@ class RequestProperties {
         LEDGER_RELEASE,
         LEDGER_REFUND,
         REFUSE,
-        READMIT,
-        REPORT
+        READMIT
     }
 
     private record Deed(Kind kind, int buyer, int seller, int number) {}
@@ -96,13 +93,8 @@ class RequestProperties {
                     pick(deed)
                             .ifPresent(
                                     id -> bench.harness.execute(seller, new Money.Refund(RequestService.escrow(id))));
-                case REFUSE -> bench.refuse(seller);
+                case REFUSE -> bench.suspend(seller);
                 case READMIT -> bench.readmit(seller);
-                case REPORT ->
-                    pick(deed)
-                            .ifPresent(id -> note(bench.client(buyer)
-                                    .report(new Complaint(seller.id(), Optional.of(id), List.of()))
-                                    .join()));
             }
         }
 
@@ -159,8 +151,8 @@ class RequestProperties {
 
         void eachRequestEndedAtMostOnce() {
             List<RequestId> ends = new ArrayList<>();
-            bench.witness().heard(RequestReplied.class).forEach(event -> ends.add(event.request()));
-            bench.witness().heard(RequestExpired.class).forEach(event -> ends.add(event.request()));
+            ends.addAll(bench.witness().ended(RequestState.REPLIED));
+            ends.addAll(bench.witness().ended(RequestState.EXPIRED));
             assertEquals(ends.stream().distinct().toList(), ends);
             for (RequestId id : requests) {
                 assertEquals(bench.request(id).state() == RequestState.OPEN, !ends.contains(id));
@@ -177,9 +169,9 @@ class RequestProperties {
         }
         story.eachRequestEndedAtMostOnce();
         Statistics.label("somebody delivered")
-                .collect(!story.bench.witness().heard(RequestReplied.class).isEmpty());
+                .collect(!story.bench.witness().ended(RequestState.REPLIED).isEmpty());
         Statistics.label("somebody fell silent")
-                .collect(!story.bench.witness().heard(RequestExpired.class).isEmpty());
+                .collect(!story.bench.witness().ended(RequestState.EXPIRED).isEmpty());
     }
 
     @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
@@ -216,8 +208,7 @@ class RequestProperties {
                 Tuple.of(1, Kind.LEDGER_RELEASE),
                 Tuple.of(1, Kind.LEDGER_REFUND),
                 Tuple.of(1, Kind.REFUSE),
-                Tuple.of(3, Kind.READMIT),
-                Tuple.of(1, Kind.REPORT));
+                Tuple.of(3, Kind.READMIT));
         return Combinators.combine(
                         kinds,
                         Arbitraries.integers().between(0, 1),

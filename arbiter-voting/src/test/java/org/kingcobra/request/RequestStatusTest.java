@@ -30,19 +30,14 @@ class RequestStatusTest {
     private final MarketClient sally = bench.client(SALLY);
 
     @Test
-    void everyCommandOfARefusedClientIsRefusedUntilItIsReadmitted() {
-        bench.refuse(BELLA);
-        bench.refused(MarketStatus.SERVICE_REFUSED, () -> bella.request(order(MASSAGE, 1)));
-        bench.refused(MarketStatus.SERVICE_REFUSED, () -> bella.topics().create("news"));
-        bench.refused(MarketStatus.SERVICE_REFUSED, () -> bella.queues().create("work", 1));
-        bench.refused(MarketStatus.SERVICE_REFUSED, () -> bella.suggest("be kind"));
-        bench.refused(
-                MarketStatus.SERVICE_REFUSED,
-                () -> bella.report(new Complaint(SALLY.id(), Optional.empty(), List.of())));
-        assertEquals(1, done(bella.offers(HAIRCUT)).size(), "a query is anonymous");
-        bench.refuse(BELLA);
-        bench.readmit(BELLA);
-        bench.published(1);
+    void suspendedClientStillBuysButSellsNothingUntilItIsReadmitted() {
+        bench.suspend(BELLA);
+        ServiceRequest open = bench.published(1);
+        bench.suspend(SALLY);
+        bench.refused(MarketStatus.SERVICE_REFUSED, () -> sally.offer(HAIRCUT, "again", 1, 0));
+        bench.refused(MarketStatus.SERVICE_REFUSED, () -> sally.reply(open.id(), 30, bytes("cut")));
+        bench.readmit(SALLY);
+        done(sally.reply(open.id(), 30, bytes("cut")));
     }
 
     @Test
@@ -88,7 +83,7 @@ class RequestStatusTest {
 
     @Test
     void aRefusedProviderSellsNothingAndIsNotRoutedTo() {
-        bench.refuse(SALLY);
+        bench.suspend(SALLY);
         bench.refused(MarketStatus.PROVIDER_OUT_OF_SERVICE, () -> bella.request(to(SALLY.id(), 31, 0, coins(1, 3))));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(HAIRCUT, 30)));
     }

@@ -92,7 +92,7 @@ class ArchitectureTest {
                     "org.kingcobra.bft.internal..",
                     "org.kingcobra.fusion..",
                     "org.kingcobra.request..",
-                    "org.kingcobra.arbiter..",
+                    "org.kingcobra.court..",
                     "org.kingcobra.sim..",
                     "org.kingcobra.bench..",
                     "bftsmart..");

@@ -3,6 +3,7 @@ package org.kingcobra.cli.group;
 import com.google.common.base.Strings;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -93,6 +94,7 @@ final class StatusCommand implements Callable<Integer> {
                     .filter(conviction -> conviction.lift().isEmpty())
                     .forEach(conviction -> notes.add(ConvictionsCommand.summary(record, conviction) + "."));
             record.advice().ifPresent(notes::add);
+            notes.addAll(CourtLines.read(client, config.clients(), Instant.now()));
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
             notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");

@@ -23,7 +23,7 @@ class ServiceArchitectureTest {
                     "org.kingcobra.bft.internal..",
                     "org.kingcobra.mac..",
                     "org.kingcobra.request..",
-                    "org.kingcobra.arbiter..");
+                    "org.kingcobra.court..");
 
     @ArchTest
     static final ArchRule nothingIteratesInHashOrder =

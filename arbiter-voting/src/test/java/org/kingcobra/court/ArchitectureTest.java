@@ -1,4 +1,4 @@
-package org.kingcobra.arbiter;
+package org.kingcobra.court;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -15,21 +15,18 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.Serializable;
+import java.time.Instant;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import org.kingcobra.testing.WithoutTests;
 
-/** The rows of the package table that this module is held to: the market and the arbiters. */
+/** The rows of the package table that this module is held to: the market and the court. */
 @AnalyzeClasses(
-        packages = {"org.kingcobra.request", "org.kingcobra.arbiter"},
+        packages = {"org.kingcobra.request", "org.kingcobra.court"},
         importOptions = WithoutTests.class)
 @ArchTag("full")
 class ArchitectureTest {
-    private static final String[] OURS = {
-        "org.kingcobra.request",
-        "org.kingcobra.arbiter",
-        "org.kingcobra.arbiter.tally",
-        "org.kingcobra.arbiter.surveillance"
-    };
+    private static final String[] OURS = {"org.kingcobra.request", "org.kingcobra.court"};
 
     private static final DescribedPredicate<JavaClass> CLOCKS_CHANCE_THREADS_AND_FILES = describe(
             "clocks, chance, threads, files and sockets",
@@ -37,8 +34,8 @@ class ArchitectureTest {
                     .matches("java\\.lang\\.(Thread|ThreadLocal|Runtime|Process).*"
                             + "|java\\.util\\.(Random|SplittableRandom|Timer)(\\$.*)?|java\\.util\\.random\\..*"
                             + "|java\\.security\\.SecureRandom"
-                            + "|java\\.util\\.concurrent\\.(?!CompletableFuture|CompletionStage|CompletionException|atomic).*"
-                            + "|java\\.time\\..*"
+                            + "|java\\.util\\.concurrent\\.(?!CompletableFuture|CompletionStage|CompletionException|TimeUnit|atomic).*"
+                            + "|java\\.time\\.(?!Duration|Instant$|temporal).*"
                             + "|java\\.io\\.(File|RandomAccess|Console|Print|Object).*"
                             + "|java\\.nio\\.(file|channels)\\..*|java\\.net\\..*"));
 
@@ -54,6 +51,8 @@ class ArchitectureTest {
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
             .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(Instant.class, "now")
             .orShould()
             .callMethod(Math.class, "random")
             .orShould()
@@ -71,12 +70,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule FUTURES_ARE_FOR_CLIENTS = noClasses()
             .that()
-            .resideInAPackage("org.kingcobra.arbiter..")
-            .and()
-            .doNotHaveSimpleName("ArbiterClient")
+            .resideInAPackage("org.kingcobra.court")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("java.util.concurrent..");
+            .areAssignableTo(CompletionStage.class);
 
     @ArchTest
     static final ArchRule NO_FLOATING_POINT_DECIDES = noMembers()
@@ -86,24 +83,12 @@ class ArchitectureTest {
             .should(ArchCondition.from(describe("touch floating point", ArchitectureTest::touchesFloating)));
 
     @ArchTest
-    static final ArchRule THE_ARITHMETIC_OF_JUDGING_KNOWS_NO_SERVICE = noClasses()
-            .that()
-            .resideInAPackage("org.kingcobra.arbiter.tally")
-            .should()
-            .dependOnClassesThat(describe(
-                    "anything of the project but the public API",
-                    type -> type.getPackageName().startsWith("org.kingcobra.")
-                            && !type.getPackageName().equals("org.kingcobra.bft")
-                            && !type.getPackageName().equals("org.kingcobra.bft.model")
-                            && !type.getPackageName().equals("org.kingcobra.arbiter.tally")));
-
-    @ArchTest
     static final ArchRule THE_MARKET_DOES_NOT_KNOW_ITS_JUDGES = noClasses()
             .that()
-            .resideInAPackage("org.kingcobra.request..")
+            .resideInAPackage("org.kingcobra.request")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("org.kingcobra.arbiter..");
+            .resideInAPackage("org.kingcobra.court..");
 
     @ArchTest
     static final ArchRule NOTHING_IMPORTS_INTERNALS = noClasses()
