@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The constants are exact, the score is a test martingale, and a Markov chain gives the documented error rates. */
@@ -43,15 +44,15 @@ class CusumTest {
 
     @ParameterizedTest
     @CsvSource({"12, 97.1, 99.7, 4, 1.3, 12", "16, 92.5, 99.0, 5, 0.068, 0.69", "20, 84.8, 97.5, 6, 0.0037, 0.038"})
-    void aMarkovChainGivesTheTableForSellers(
-            int bits, String in50, String in75, int alwaysCheating, String falseIn1000, String falseIn10000) {
-        Cusum test = seller(bits);
-        assertEquals(in50, percent("%.1f", alarmWithin(test, 0.25, 50)));
-        assertEquals(in75, percent("%.1f", alarmWithin(test, 0.25, 75)));
+    void aMarkovChainGivesTheTableForSellers(ArgumentsAccessor row) {
+        Cusum test = seller(row.getInteger(0));
+        int alwaysCheating = row.getInteger(3);
+        assertEquals(row.getString(1), percent("%.1f", alarmWithin(test, 0.25, 50)));
+        assertEquals(row.getString(2), percent("%.1f", alarmWithin(test, 0.25, 75)));
         assertEquals(0, alarmWithin(test, 1, alwaysCheating - 1));
         assertEquals(1, alarmWithin(test, 1, alwaysCheating));
-        assertEquals(falseIn1000, percent("%.2g", alarmWithin(test, 0.02, 1_000)));
-        assertEquals(falseIn10000, percent("%.2g", alarmWithin(test, 0.02, 10_000)));
+        assertEquals(row.getString(4), percent("%.2g", alarmWithin(test, 0.02, 1_000)));
+        assertEquals(row.getString(5), percent("%.2g", alarmWithin(test, 0.02, 10_000)));
         assertTrue(alarmWithin(test, 0.02, 1_000) <= test.falseAlarmBound(1_000));
     }
 
