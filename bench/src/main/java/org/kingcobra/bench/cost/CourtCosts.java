@@ -9,9 +9,11 @@ import static org.kingcobra.bench.cost.MarketCosts.commands;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -99,7 +101,7 @@ public final class CourtCosts {
             })
             .add("reveal nonce, draw", replica -> {
                 disputes(replica, EVE, BOB);
-                asked(replica, BOB, CASES, CourtCosts::contest);
+                forEachCase(replica, BOB, CourtCosts::contest);
                 return commands(CASES, i -> new RevealNonce(1 + i, NONCE));
             })
             .add("list cases", replica -> {
@@ -117,7 +119,7 @@ public final class CourtCosts {
             })
             .add("reveal vote, verdict", replica -> {
                 panels(replica);
-                asked(replica, EVE, CASES, CourtCosts::seal);
+                forEachCase(replica, EVE, CourtCosts::seal);
                 return commands(CASES, i -> new RevealVote(1 + i, Panel.Vote.REJECT, NONCE));
             });
 
@@ -136,28 +138,33 @@ public final class CourtCosts {
         asked(replica, seller, 1, i -> new Join("seller"));
         asked(replica, seller, 1, i -> new DefineType(TYPE, "goods", Optional.empty(), terms));
         asked(replica, seller, 1, i -> new RegisterOffer(TYPE, "goods", 0, 0, Optional.empty()));
-        asked(
+        forEachCase(
                 replica,
                 buyer,
-                CASES,
                 i -> new PurchaseOrder(
                         request(buyer, i).message(), TYPE, Optional.empty(), 0, List.of(), 0, LARGE, Optional.empty()));
     }
 
     private static void trades(ServiceHarness replica, Identity buyer, Identity seller) {
         orders(replica, buyer, seller);
-        asked(replica, seller, CASES, i -> new ReplyToRequest(request(buyer, i), 0, LARGE));
+        forEachCase(replica, seller, i -> new ReplyToRequest(request(buyer, i), 0, LARGE));
     }
 
     private static void disputes(ServiceHarness replica, Identity buyer, Identity seller) {
         trades(replica, buyer, seller);
-        asked(replica, buyer, CASES, i -> dispute(buyer, i));
+        forEachCase(replica, buyer, i -> dispute(buyer, i));
     }
 
     private static void panels(ServiceHarness replica) {
         disputes(replica, MINT, BOB);
-        asked(replica, BOB, CASES, CourtCosts::contest);
-        asked(replica, MINT, CASES, i -> new RevealNonce(1 + i, NONCE));
+        forEachCase(replica, BOB, CourtCosts::contest);
+        forEachCase(replica, MINT, i -> new RevealNonce(1 + i, NONCE));
+    }
+
+    /** One command a batch, because all of them together would exceed the client's share of one. */
+    private static void forEachCase(ServiceHarness replica, Identity client, IntFunction<Request<?>> command) {
+        IntStream.range(0, CASES)
+                .forEach(i -> replica.execute(client, command.apply(i)).orThrow());
     }
 
     private static RequestId request(Identity buyer, int number) {
