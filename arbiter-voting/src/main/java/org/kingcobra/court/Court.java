@@ -2,6 +2,7 @@ package org.kingcobra.court;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.kingcobra.bft.Context.StandingRegistry;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Mount;
@@ -44,6 +45,9 @@ public final class Court implements StandingRegistry, MarketCourt {
 
     public static final String NAME = "court";
 
+    /** A record takes about ten look-ups, and most of them find nothing. The kit charges too little for those. */
+    private static final int STEPS_PER_RECORD = 768;
+
     private final CourtRules rules;
     private final Treasury treasury;
     private final Members members;
@@ -82,12 +86,16 @@ public final class Court implements StandingRegistry, MarketCourt {
         service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
         service.on(SensorAccused.class, this::onSensorAccused);
         service.query(LookUpRules.class, query -> rules);
-        service.query(LookUpMember.class, query -> record(query.key()));
+        Function<ClientId, MemberRecord> chargedRecord = key -> {
+            service.spend(STEPS_PER_RECORD);
+            return record(key);
+        };
+        service.query(LookUpMember.class, query -> chargedRecord.apply(query.key()));
         service.query(
                 ListMembers.class,
                 query -> members.keysAfter(query.after())
                         .limit(CourtLimits.LISTED_MEMBERS)
-                        .map(this::record)
+                        .map(chargedRecord)
                         .toList());
     }
 
