@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.List;
@@ -57,7 +56,7 @@ public record CourtCase(
 
     /** The panel that sits, or sat last. There is one from the phase {@link Phase#SEAL} on. */
     public Panel panel() {
-        return Iterables.getLast(panels);
+        return panels.get(panels.size() - 1);
     }
 
     /** The keys whose step is due. */

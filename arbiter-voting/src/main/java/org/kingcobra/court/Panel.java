@@ -57,7 +57,7 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
         return Digest.hasher()
                 .addSized(SEAL_DOMAIN)
                 .add(arbiter.key())
-                .add(vote.ordinal())
+                .addSized(ByteString.copyFromUtf8(vote.name()))
                 .add(salt)
                 .digest();
     }

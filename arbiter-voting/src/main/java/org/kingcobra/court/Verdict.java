@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -128,14 +127,14 @@ public record Verdict(
     }
 
     private static String votes(Decision decision) {
-        Panel panel = Iterables.getLast(decision.panels);
+        Panel panel = decision.panels.get(decision.panels.size() - 1);
         return (decision.panels.size() > 1 ? " on appeal: " : ": ") + panel.count(Panel.Vote.UPHOLD) + " of "
                 + panel.seats() + " arbiters uphold it, and " + panel.count(Panel.Vote.REJECT) + " reject it.";
     }
 
     private static String error(Decision decision) {
         return " Such a panel errs in at most "
-                + percent(Iterables.getLast(decision.panels).errorMillionths()) + " of its cases, if "
+                + percent(decision.panels.get(decision.panels.size() - 1).errorMillionths()) + " of its cases, if "
                 + decision.assumptions + ".";
     }
 

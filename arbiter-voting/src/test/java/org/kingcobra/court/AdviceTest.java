@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.FRAME;
 import static org.kingcobra.court.CourtFixture.GOOD;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -109,21 +111,22 @@ class AdviceTest {
         Map<String, Long> prices =
                 ImmutableMap.of("fair", 20L, "ring a", 50L, "ring b", 50L, "supplier", 50L, "dear", 100L);
         Map<String, Party> sellers = Maps.toMap(prices.keySet(), name -> court.seller(name, 0));
+        Function<String, Party> named = name -> requireNonNull(sellers.get(name));
         prices.forEach((name, price) ->
-                sellers.get(name).client.call(new RegisterOffer(APPRAISED, "goods", price, 0, Optional.empty())));
+                named.apply(name).client.call(new RegisterOffer(APPRAISED, "goods", price, 0, Optional.empty())));
         assertRefused(
                 MarketStatus.PRICE_ABOVE_THE_LIMIT,
-                sellers.get("dear").client,
+                named.apply("dear").client,
                 new RegisterOffer(APPRAISED, "goods", 101, 0, Optional.empty()));
         Map<String, String> customers = Map.of("ring a", "ring b", "ring b", "ring a", "supplier", "ring a");
 
         for (int day = 0; day < 12; day++) {
-            assertEquals(List.of(), sellers.get("dear").record().notes());
+            assertEquals(List.of(), named.apply("dear").record().notes());
             prices.forEach((name, price) -> {
-                Party customer = customers.containsKey(name) ? sellers.get(customers.get(name)) : buyer;
+                Party customer = customers.containsKey(name) ? named.apply(customers.get(name)) : buyer;
                 RequestId request =
                         customer.order(APPRAISED, Optional.of(key(name)), price).id();
-                sellers.get(name).client.call(new ReplyToRequest(request, price, GOOD));
+                named.apply(name).client.call(new ReplyToRequest(request, price, GOOD));
             });
             court.pass(Duration.ofDays(1));
         }

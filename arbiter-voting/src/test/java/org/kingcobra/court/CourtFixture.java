@@ -249,6 +249,11 @@ final class CourtFixture {
         return verdicts.stream().filter(verdict -> verdict.outcome().isEmpty()).toList();
     }
 
+    Verdict onlyConviction() {
+        assertEquals(1, convictions().size(), convictions()::toString);
+        return convictions().get(0);
+    }
+
     /** The court's account holds exactly what it owes, the ledger's books are right, and the state restores. */
     void assertSound() {
         assertEquals(harness.service(Court.class).liabilities(), ledger().balance(Money.account(Court.TAG)));

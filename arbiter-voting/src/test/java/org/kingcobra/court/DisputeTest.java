@@ -11,7 +11,6 @@ import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.key;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
-import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -226,7 +225,7 @@ class DisputeTest {
         List<RequestId> bought =
                 Stream.generate(() -> buyer.buy(poor, GOOD)).limit(8).toList();
         bought.forEach(buyer::dispute);
-        court.programs.get(poor.key).get().join();
+
         court.run();
         assertEquals(
                 List.of(80L, 100L, Standing.GOOD),
@@ -272,9 +271,7 @@ class DisputeTest {
         assertEquals(
                 List.of(Standing.SUSPENDED, 100L),
                 List.of(seller.record().standing(), seller.record().bond()));
-        assertEquals(
-                EvidenceClass.STATISTICAL,
-                Iterables.getOnlyElement(court.convictions()).evidenceClass());
+        assertEquals(EvidenceClass.STATISTICAL, court.onlyConviction().evidenceClass());
     }
 
     @Test

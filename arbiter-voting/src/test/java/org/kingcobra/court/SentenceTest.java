@@ -12,7 +12,6 @@ import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.key;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
-import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +51,9 @@ import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.exchange.ExchangeClient;
@@ -100,7 +101,7 @@ class SentenceTest {
         redeem(victim, slip);
         redeem(victim, slip);
 
-        Verdict verdict = Iterables.getOnlyElement(court.convictions());
+        Verdict verdict = court.onlyConviction();
         Verdict.Proof proof = (Verdict.Proof) verdict.ground();
         assertEquals(
                 List.of(eve.key, 100L, 20L, 120L),
@@ -139,6 +140,12 @@ class SentenceTest {
     }
 
     @Test
+    void clientCannotTakeCoinsOutOfTheCourtsAccount() {
+        assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Payout(eve.key, 100));
+        assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Burn(100));
+    }
+
+    @Test
     void bondComesBackAfterThirtyDays() {
         eve.client.call(new Cite(victim.key, 5));
         eve.client.call(new Leave());
@@ -170,7 +177,7 @@ class SentenceTest {
         assertRefused(CourtStatus.SUSPENDED, eve.client, new Cite(victim.key, -10));
         assertRefused(CourtStatus.SUSPENDED, eve.client, new Join("eve again"));
         assertTrue(new ExchangeClient(eve.client)
-                .sell("ACME", 1, 1, LimitOrder.TimeInForce.values()[0])
+                .sell("ACME", 1, 1, LimitOrder.TimeInForce.GOOD_TILL_CANCELLED)
                 .join()
                 .is(ExchangeStatus.SUSPENDED));
         long later = victim.dispute(victim.buy(seller, POOR));
@@ -251,7 +258,7 @@ class SentenceTest {
         measure(channel("eve", "trap"), 6);
         assertEquals(List.of(), court.convictions());
         measure(channel("authority", "hall"), 6);
-        Verdict verdict = Iterables.getOnlyElement(court.convictions());
+        Verdict verdict = court.onlyConviction();
         assertEquals(
                 List.of(key("sensor 4"), EvidenceClass.STATISTICAL),
                 List.of(verdict.accused(), verdict.evidenceClass()));
@@ -268,7 +275,7 @@ class SentenceTest {
                 channel,
                 new Reading(1, 500, 600));
         new FusionClient(victim.client).show(told).join().orThrow();
-        Verdict verdict = Iterables.getOnlyElement(court.convictions());
+        Verdict verdict = court.onlyConviction();
         assertEquals(
                 List.of(key("sensor 0"), EvidenceClass.PROOF), List.of(verdict.accused(), verdict.evidenceClass()));
     }

@@ -2,7 +2,6 @@ package org.kingcobra.court.client;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.List;
@@ -67,8 +66,8 @@ final class Turns {
             }
             return due.size() < CourtLimits.LISTED_CASES
                     ? taken
-                    : taken.thenCompose(
-                            before -> stepAfter(Iterables.getLast(due).number()).thenApply(count -> before + count));
+                    : taken.thenCompose(before ->
+                            stepAfter(due.get(due.size() - 1).number()).thenApply(count -> before + count));
         });
     }
 
