@@ -11,6 +11,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
@@ -53,20 +54,27 @@ public final class Cloud implements AutoCloseable {
     private final Venue venue;
     private final Company company;
 
-    private Cloud(Cast cast, Venue venue) {
+    /** Present where the engine can replace a replica. */
+    private final Optional<ReplicaAct> attack;
+
+    private Cloud(Cast cast, Venue venue, boolean hasStandby) {
         this.cast = cast;
         this.venue = venue;
         company = new Company(cast, venue);
+        attack = venue.group()
+                .filter(group -> hasStandby)
+                .map(group -> new ReplicaAct(cast.tamperedReplica(), group, company.client("customer")));
     }
 
     /**
-     * Starts four replicas.
+     * Starts four replicas. On the library's own engine it adds a standby, and one replica will run tampered code.
      *
      * @param engine by name; empty takes the library's own
      */
     public static Cloud onGroup(Cast cast, Optional<String> engine) {
         String own = Replicas.engines().get(0);
-        List<Identity> replicas = IntStream.range(0, Cast.REPLICAS)
+        boolean hasStandby = engine.orElse(own).equals(own);
+        List<Identity> replicas = IntStream.range(0, Cast.REPLICAS + (hasStandby ? 1 : 0))
                 .mapToObj(id -> Company.identity(cast, replica(id)))
                 .toList();
         GroupOptions options = GroupOptions.DEFAULT
@@ -77,12 +85,16 @@ public final class Cloud implements AutoCloseable {
                         Digest.of(ByteString.copyFromUtf8("demo " + cast.seed()))
                                 .bytes(),
                         replicas);
-        return new Cloud(cast, Venue.onGroup(options, services(cast).toArray(Mount[]::new)));
+        if (hasStandby) {
+            options = options.withAuthority(authority(cast)).withStandbys(1);
+        }
+        return new Cloud(
+                cast, Venue.onGroup(options, ReplicaAct.withShop(services(cast), /* isTampered= */ false)), hasStandby);
     }
 
     /** Runs the same services in the calling thread, without replicas. All members fare as they do on a group. */
     public static Cloud inThisThread(Cast cast) {
-        return new Cloud(cast, Venue.inThisThread(services(cast).toArray(Mount[]::new)));
+        return new Cloud(cast, Venue.inThisThread(services(cast).toArray(Mount[]::new)), /* hasStandby= */ false);
     }
 
     private static ClientId authority(Cast cast) {
@@ -117,6 +129,7 @@ public final class Cloud implements AutoCloseable {
      * @param progress hears the number of each round that has ended
      */
     public CloudReport play(IntConsumer progress) {
+        attack.ifPresent(act -> act.play(services(cast)));
         MoneyAct money = new MoneyAct(cast, company, venue);
         money.join();
         SortedMap<String, Long> unpaid = money.spendTwice();
@@ -135,8 +148,15 @@ public final class Cloud implements AutoCloseable {
 
     private CloudReport report(MarketAct market, SensorAct sensors, SortedMap<String, Long> unpaid) {
         List<Verdict> verdicts = Lists.reverse(new CourtReader(reader()).convictions(Integer.MAX_VALUE));
+        List<Conviction> replicas = attack.map(ReplicaAct::convictions).orElse(List.of());
         List<Finding> findings = new ArrayList<>();
         List<String> unverified = new ArrayList<>();
+        for (Conviction conviction : replicas) {
+            findings.add(new Finding(replica(conviction.replica()), Scorecard.FALSE_REPLIES, 1));
+            if (!attack.orElseThrow().verifies(conviction)) {
+                unverified.add(replica(conviction.replica()));
+            }
+        }
         for (Verdict verdict : verdicts) {
             findings.add(new Finding(company.name(verdict.accused()), verdict.offence(), roundOf(verdict)));
             if (verdict.offence().equals(Verdict.DOUBLE_SPEND) && !provesDoubleSpend(verdict)) {
@@ -144,7 +164,10 @@ public final class Cloud implements AutoCloseable {
             }
         }
         Scorecard score = Scorecard.of(
-                cast, Optional.empty(), findings, market.honestObservations() + sensors.honestObservations());
+                cast,
+                attack.map(act -> replica(cast.tamperedReplica())),
+                findings,
+                market.honestObservations() + sensors.honestObservations());
         CloudView view = new CloudView(
                 venue.group().map(this::correctReplicas).orElse(List.of()),
                 reader().call(new TotalSupply()),
@@ -154,6 +177,7 @@ public final class Cloud implements AutoCloseable {
                 market.rivalLosses(MoneyAct.BOND));
         Narrator narrator = new Narrator(cast, company, market, verdicts, view);
         List<Chapter> story = new ArrayList<>(narrator.chapters(sensors.lastRound()));
+        attack.ifPresent(act -> story.add(0, act.chapter()));
         return new CloudReport(
                 venue.group().map(group -> group.guarantees().engine()).orElse(NO_ENGINE),
                 setting(),
@@ -183,14 +207,17 @@ public final class Cloud implements AutoCloseable {
         List<ReplicaStatus> statuses = new ArrayList<>();
         Venue.await(() -> {
             statuses.clear();
-            group.configurations().newest().voters().stream().map(group::status).forEach(statuses::add);
+            group.configurations().newest().voters().stream()
+                    .filter(id -> attack.isEmpty() || id != cast.tamperedReplica())
+                    .map(group::status)
+                    .forEach(statuses::add);
             return statuses.stream().map(ReplicaStatus::sequence).distinct().count() == 1;
         });
         return statuses;
     }
 
     private String setting() {
-        String replicas = "4 replicas serve";
+        String replicas = attack.isPresent() ? "4 replicas and a standby serve" : "4 replicas serve";
         return Chapter.line(
                 "%s %d members, %d of them corrupt: %d buyers, %d sellers, %d sensors, %d arbiters.",
                 venue.group().isPresent() ? replicas : "One thread serves",

@@ -26,13 +26,14 @@ class CloudIT {
         Cast cast = Cast.story(3, Optional.empty());
         CloudReport onGroup = played(Cloud.onGroup(cast, Optional.empty()), "--seed 3");
         assertEquals(
-                List.of("double spend 1", "poor goods 1", "denial 2", "false readings 1"),
+                List.of("false replies 1", "double spend 1", "poor goods 1", "denial 2", "false readings 1"),
                 onGroup.score().offences().stream()
                         .map(row -> row.name() + " " + row.caught())
                         .toList());
+        assertTrue(onGroup.story().get(0).lines().get(1).endsWith("The standby replica-4 takes over."));
 
         CloudReport local = played(Cloud.inThisThread(cast), "--seed 3 --local");
-        assertEquals(local.story(), onGroup.story());
+        assertEquals(local.story(), onGroup.story().subList(1, onGroup.story().size()));
         assertEquals(local.cases(), onGroup.cases());
     }
 

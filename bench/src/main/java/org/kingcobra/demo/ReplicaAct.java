@@ -1,0 +1,85 @@
+package org.kingcobra.demo;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.verify.OfflineVerifier;
+import org.kingcobra.shop.Inventory;
+import org.kingcobra.shop.TamperedInventory;
+
+/** An attacker restarts one replica with a tampered shop. A customer uses the shop, and does nothing else. */
+final class ReplicaAct {
+    private static final String SHOP = "inventory";
+
+    private final int tampered;
+    private final ReplicaGroup group;
+    private final Client customer;
+
+    ReplicaAct(int tampered, ReplicaGroup group, Client customer) {
+        this.tampered = tampered;
+        this.group = group;
+        this.customer = customer;
+    }
+
+    /** The services with the shop, as it was written or as the attacker has changed it. */
+    static Mount[] withShop(List<Mount> services, boolean isTampered) {
+        List<Mount> all = new ArrayList<>(services);
+        all.add(isTampered ? Services.mount(SHOP, TamperedInventory::new) : Services.mount(SHOP, Inventory::new));
+        return all.toArray(Mount[]::new);
+    }
+
+    /** Returns when the group has replaced the replica, or has failed to. */
+    void play(List<Mount> services) {
+        group.crash(tampered);
+        group.restart(tampered, withShop(services, /* isTampered= */ true));
+        Venue.await(() -> {
+            group.tellTime();
+            return group.status(tampered).ready();
+        });
+        Venue.await(() -> {
+            customer.call(new Inventory.Restock("tea", 1));
+            return conviction().flatMap(Conviction::replacedBy).isPresent();
+        });
+    }
+
+    private Optional<Conviction> conviction() {
+        return convictions().stream()
+                .filter(conviction -> conviction.replica() == tampered)
+                .findFirst();
+    }
+
+    List<Conviction> convictions() {
+        return FaultRecord.read(customer).convictions();
+    }
+
+    /** Whether the evidence of a conviction bears the convicted key's signature. */
+    boolean verifies(Conviction conviction) {
+        ByteString evidence = FaultRecord.readEvidence(customer, conviction);
+        return new OfflineVerifier(group.configurations(), Ed25519.fastest())
+                .signer(evidence)
+                .equals(Optional.of(conviction.key()));
+    }
+
+    Chapter chapter() {
+        String act = Chapter.line(
+                "replica-%d refuses an order that the others accept. The customer still gets the true answer.",
+                tampered);
+        String end = conviction()
+                .map(found -> Chapter.line(
+                        "The group convicts its key %s by the signature on the false reply. %s",
+                        found.key().abbreviated(),
+                        found.replacedBy()
+                                .map(standby -> "The standby replica-" + standby + " takes over.")
+                                .orElse("No standby has taken over.")))
+                .orElse("The group has not convicted it.");
+        return Chapter.of("A replica runs tampered code", act, end);
+    }
+}
