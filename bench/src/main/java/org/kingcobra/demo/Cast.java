@@ -106,7 +106,7 @@ public final class Cast {
         cast.draw(cast.buyers, Conduct.RIVAL, rivals);
         cast.draw(cast.buyers, Conduct.DOUBLE_SPENDER, badBuyers - rivals);
         int badSellers = sizes.sellers * corruptPermille / 1_000;
-        int deniers = 2 * (badSellers / 6);
+        int deniers = 2 * ((badSellers + 2) / 6); // About a third, in pairs.
         cast.draw(cast.sellers, Conduct.DENIER, deniers);
         cast.draw(cast.sellers, Conduct.CHEAT, badSellers - deniers);
         cast.draw(cast.sellers, Conduct.OUTAGE, Math.max(1, sizes.sellers / 20));
