@@ -3,8 +3,11 @@ package org.kingcobra.demo;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.IntConsumer;
@@ -234,9 +237,14 @@ public final class Cloud implements AutoCloseable {
         return company.client(Company.AUTHORITY);
     }
 
-    /** The replicas; empty if the services run in the calling thread. */
-    public Optional<ReplicaGroup> group() {
-        return venue.group();
+    /** The names of the authority, the members, and the other keys that have acted. */
+    public Map<ClientId, String> names() {
+        return company.names();
+    }
+
+    /** The agreed time at the end of the last round. */
+    public Instant end() {
+        return Instant.EPOCH.plus(Venue.epochMicros(ROUND.multipliedBy(cast.rounds())), ChronoUnit.MICROS);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.kingcobra.demo;
 
+import com.google.common.collect.ImmutableSortedMap;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,10 @@ final class Company {
 
     String name(ClientId key) {
         return names.getOrDefault(key, key.toString());
+    }
+
+    Map<ClientId, String> names() {
+        return ImmutableSortedMap.copyOf(names);
     }
 
     Client client(String name) {

@@ -1,5 +1,7 @@
 package org.kingcobra.cli.demo;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.Engines;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.MeasuredField;
@@ -82,6 +85,9 @@ final class DemoCommand implements Callable<Integer> {
     @Mixin
     private ReadingOptions columns;
 
+    @Option(names = "--html", paramLabel = "FILE", description = "saves the console's page of the cloud")
+    private @Nullable Path html;
+
     @Option(names = "--json", description = "one JSON object")
     private boolean json;
 
@@ -91,17 +97,32 @@ final class DemoCommand implements Callable<Integer> {
         expect(!local || engine == null, "expected --local or --engine, not both: no engine runs without replicas");
         boolean isAtScale = members != null || corrupt != null || rounds != null;
         expect(!isAtScale || readings == null, "expected --readings without --members, --corrupt and --rounds");
+        if (html != null) {
+            OutputFile.check(html);
+            expect(!isReadings(html), "expected --html of another file than --readings");
+        }
         long startNanos = System.nanoTime();
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         MeasuredField measured = measured(progress);
         Cast cast = isAtScale ? castAtScale() : Cast.story(seed, measured.field());
         try (Cloud cloud = local ? Cloud.inThisThread(cast) : Cloud.onGroup(cast, wantedEngine)) {
             CloudReport report = cloud.play(round -> progress.bar("round", round, cast.rounds()));
+            if (html != null) {
+                OutputFile.write(html, DemoPage.of(cast, cloud, report));
+            }
             spec.commandLine().getOut().print(json ? DemoJson.of(cast, report) : DemoText.of(cast, report));
             spec.commandLine().getOut().flush();
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             spec.commandLine().getErr().println("kingcobra: played in " + millis + " ms");
             return report.allHold() && !measured.malformed() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        }
+    }
+
+    private boolean isReadings(Path file) {
+        try {
+            return readings != null && Files.isSameFile(file, readings);
+        } catch (IOException e) {
+            return false; // One of the two does not exist.
         }
     }
 

@@ -3,7 +3,13 @@ package org.kingcobra.cli.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
@@ -31,6 +37,21 @@ class DemoCommandIT {
                 json);
     }
 
+    @Test
+    void thePageIsTheConsolesWithTheComparisonAndIsEqualForEqualSeeds(@TempDir Path folder) throws IOException {
+        List<String> pages = new ArrayList<>();
+        for (String name : List.of("first.html", "second.html")) {
+            Path file = folder.resolve(name);
+            CommandRun run = CommandRun.of("demo", "--local", "--html", file.toString());
+            assertEquals(ExitCode.OK, run.status(), run.err());
+            pages.add(Files.readString(file));
+        }
+        assertEquals(pages.get(0), pages.get(1));
+        for (String part : List.of("<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", "seller-0")) {
+            assertTrue(pages.get(0).contains(part), part);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"16, 0", "16, 0.333", "40, 0.333"})
     void theSmallestCloudsAndTheExtremeSharesArePlayed(int members, String share) {
@@ -43,6 +64,7 @@ class DemoCommandIT {
         "--members 15, expected --members of 16 to 2048",
         "--corrupt 0.34, expected --corrupt of 0 to 0.333",
         "--corrupt NaN, expected --corrupt of 0 to 0.333",
+        "--html no/such/folder/page.html, expected a file that can be written",
         "--rounds 0, expected --rounds of 1 to 700",
         "--local --engine smart, expected --local or --engine",
         "--rounds 9 --readings none.csv, expected --readings without"
