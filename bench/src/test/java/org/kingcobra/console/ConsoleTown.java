@@ -50,7 +50,6 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.LedgerQueries.NextSerial;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
@@ -147,8 +146,7 @@ public final class ConsoleTown {
     }
 
     public RequestId order(String buyer, String seller) {
-        CoinId coin = authority.call(new NextSerial());
-        authority.call(new Mint(PRICE, 1, key(buyer)));
+        CoinId coin = authority.call(new Mint(PRICE, 1, key(buyer))).first();
         MessageId id = new MessageId(0, nowMillis.getAsLong(), ++messages);
         return client(buyer)
                 .call(new PurchaseOrder(
