@@ -16,6 +16,7 @@ public final class PlantedBugs {
             .addAll(RecoveryBugs.catchingUp())
             .addAll(ServiceBugs.host())
             .addAll(ServiceBugs.instancesAndTime())
+            .addAll(ServiceBugs.convictions())
             .addAll(ServiceBugs.services())
             .addAll(ServiceBugs.deadlines())
             .addAll(ServiceBugs.cases())

@@ -87,6 +87,24 @@ final class ServiceBugs {
                                 "descending.get(0)")));
     }
 
+    static List<PlantedBug> convictions() {
+        return List.of(
+                bug(
+                        "true-reply-convicts",
+                        "a reply's root and chain head are compared in the wrong order",
+                        in(
+                                "BatchFingerprints",
+                                "!= fingerprint(chainHead, root);",
+                                "!= fingerprint(root, chainHead);")),
+                bug(
+                        "convicted-replica-leads",
+                        "a membership's skipped voters take their turns as leaders",
+                        new Edit(
+                                "org.kingcobra.bft.internal.order.Membership",
+                                "this.leaders = term.skipped().isEmpty()",
+                                "this.leaders = term.skipped().size() >= 0")));
+    }
+
     static List<PlantedBug> services() {
         return List.of(
                 bug(

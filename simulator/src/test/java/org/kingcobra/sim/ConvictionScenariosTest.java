@@ -22,7 +22,7 @@ import org.kingcobra.sim.fault.Occasion;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.workload.Workloads;
 
-/** Groups with standbys, in which nobody but the shipped replicas and clients acts on proof. I25 checks whom they replace. */
+/** Groups with standbys, in which nobody but the shipped replicas and clients acts on proof. I24 checks whom they replace. */
 @Tag("full")
 class ConvictionScenariosTest {
     private static final long HEAL_MICROS = 3_000_000;

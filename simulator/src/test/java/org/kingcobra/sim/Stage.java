@@ -239,6 +239,11 @@ public final class Stage {
         return group.replica(seat).regency().orElseThrow().regency();
     }
 
+    /** The leader that a running replica follows. A conviction changes it without a new regency. */
+    public int leader(int seat) {
+        return group.replica(seat).order().orElseThrow().membership().leader(regency(seat));
+    }
+
     /** Whether it has ever asked for another leader. */
     public boolean hasStopped(int seat) {
         return said.hasStopped(seat);

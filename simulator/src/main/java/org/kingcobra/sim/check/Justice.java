@@ -1,17 +1,21 @@
 package org.kingcobra.sim.check;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.order.Incarnation;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * I25: the replicated record convicts no honest replica (docs/PROTOCOL.md, rules 20 and 21). Only convicted voters are skipped
+ * I24: the replicated record convicts no honest replica (docs/PROTOCOL.md, rules 20 and 21). Only convicted voters are skipped
  * as leaders, and at most f. Standbys replace only convicted voters, and at most f.
  */
 final class Justice implements Check {
@@ -23,6 +27,9 @@ final class Justice implements Check {
 
     /** The first violation of each rule. */
     private final TreeMap<String, Violation> found = new TreeMap<>();
+
+    /** The latest reply of an honest replica that no host has judged yet. */
+    private Optional<Told> unjudged = Optional.empty();
 
     private long checked;
 
@@ -38,6 +45,36 @@ final class Justice implements Check {
         }
     }
 
+    @Override
+    public void told(Told event) {
+        if (isBlameless(event.replica())) {
+            unjudged = Optional.of(event);
+        }
+    }
+
+    private boolean isBlameless(int seat) {
+        return facts.isAccountable(seat) && !deceived.contains(seat);
+    }
+
+    /** The leaders of honest replicas must follow the membership's list of skipped voters. */
+    @Override
+    public void said(long atMicros, int seat, Message message) {
+        Optional<Vote> proposal = message instanceof Message.Propose whole
+                ? Optional.of(whole.vote())
+                : message instanceof Message.ProposeDigests digests ? Optional.of(digests.vote()) : Optional.empty();
+        proposal.filter(vote -> vote.replica() == seat && facts.isHonest(seat))
+                .map(Vote::slot)
+                .filter(slot -> !facts.seats().skipped(slot.membership()).isEmpty() && facts.leader(slot) != seat)
+                .ifPresent(slot -> found.putIfAbsent(
+                        "turn",
+                        new Violation(
+                                "I24",
+                                atMicros,
+                                seat,
+                                slot.sequence(),
+                                "replica " + seat + " leads out of turn while a voter is skipped")));
+    }
+
     /** I1 compares the replicas' states, so each batch is checked at the first replica that executes it. */
     @Override
     public void executed(Executed event) {
@@ -45,9 +82,13 @@ final class Justice implements Check {
             return;
         }
         checked = event.sequence();
+        // Any client could submit an honest reply as evidence, so the host is asked about one for each batch.
+        unjudged.filter(told -> event.host().wouldConvict(HostCommands.accuseOfReply(told.reply(), 0)))
+                .ifPresent(told -> add(event, "a true reply would convict its signer", "replica " + told.replica()));
+        unjudged = Optional.empty();
         FaultRecord record = event.host().faultRecord();
         for (Conviction conviction : record.convictions()) {
-            if (facts.isAccountable(conviction.replica()) && !deceived.contains(conviction.replica())) {
+            if (isBlameless(conviction.replica())) {
                 add(event, "an honest replica is convicted", conviction);
             }
         }
@@ -87,7 +128,7 @@ final class Justice implements Check {
         found.computeIfAbsent(
                 rule,
                 unused ->
-                        new Violation("I25", event.atMicros(), event.seat(), event.sequence(), rule + ": " + details));
+                        new Violation("I24", event.atMicros(), event.seat(), event.sequence(), rule + ": " + details));
     }
 
     /** A service that is not deterministic convicts honest replicas, and I1 reports that cause. */

@@ -32,7 +32,7 @@ class LivenessScenariosTest {
             Stage stage = Stage.of(seed, 4).behaviours(0, behaviour).run();
             assertTrue(stage.nowMicros() < SOON_MICROS, "it took " + stage.nowMicros() + " us: " + stage);
             stage.settle().holds().misbehaved(behaviour);
-            replaced += stage.regency(1) > 0 ? 1 : 0;
+            replaced += stage.leader(1) != 0 ? 1 : 0;
         }
         assertTrue(replaced > 0, "one that deceives too few peers is of use"); // and leads still
     }
