@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Instant;
@@ -7,7 +8,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.HostStatus;
@@ -36,7 +36,8 @@ import org.kingcobra.bft.state.WorkMeter;
 
 /** Judges accusations against replicas, and keeps the convictions as replicated state (rule 20). */
 final class Convictions {
-    static final Set<String> COLLECTIONS = Set.of("convictions", "conviction-evidence", BatchFingerprints.COLLECTION);
+    static final ImmutableSet<String> COLLECTIONS =
+            ImmutableSet.of("convictions", "conviction-evidence", BatchFingerprints.COLLECTION);
 
     /** Three signature checks. Each byte of the evidence costs a further step. */
     private static final long ACCUSATION_STEPS = 1 << 15;

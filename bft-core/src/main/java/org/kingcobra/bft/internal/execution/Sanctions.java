@@ -1,10 +1,10 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
@@ -25,7 +25,8 @@ import org.kingcobra.bft.state.StateSpace;
  * have confirmed it, and nothing in this class reads the convictions themselves.
  */
 final class Sanctions {
-    static final Set<String> COLLECTIONS = Set.of("sanctioned", "sanction-confirmations", "replacements-resumed");
+    static final ImmutableSet<String> COLLECTIONS =
+            ImmutableSet.of("sanctioned", "sanction-confirmations", "replacements-resumed");
 
     /** A standby has caught up if the group is at most so many batches ahead when it executes the standby's command. */
     static final int STANDBY_LAG_BATCHES_MAX = 1_024;
