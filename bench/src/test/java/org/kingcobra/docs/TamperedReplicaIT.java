@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.cli.CommandRun;
@@ -127,19 +127,22 @@ class TamperedReplicaIT {
         try (Client alice = Clients.connect(config, config.identity("alice"), ClientOptions.DEFAULT)) {
             alice.awaitConnected();
             long startNanos = System.nanoTime();
-            long namedNanos = 0;
+            CompletableFuture<Long> namedNanos = CompletableFuture.supplyAsync(() -> {
+                Awaitility.await()
+                        .atMost(PATIENCE)
+                        .until(() -> run("faults").out().contains("replica 3 signed false results"));
+                return System.nanoTime();
+            });
             long operations = 0;
             do {
                 assertTrue(System.nanoTime() - startNanos < PATIENCE.toNanos(), "the replica is not replaced");
                 assertEquals(++operations, alice.call(new Restock("tea", 1)).free());
-                if (namedNanos == 0 && !FaultRecord.read(alice).convictions().isEmpty()) {
-                    assertTrue(run("faults").out().contains("replica 3 signed false results"));
-                    namedNanos = System.nanoTime();
-                }
-            } while (namedNanos == 0 || !new GroupAuthority(alice).seating().isVoting(4));
+
+            } while (!namedNanos.isDone()
+                    || !new GroupAuthority(alice).seating().isVoting(4));
             System.out.printf(
                     "after the first false reply: named by 'faults' in %.1f s, replaced in %.1f s; %d operations, none failed%n",
-                    (namedNanos - startNanos) / 1e9, (System.nanoTime() - startNanos) / 1e9, operations);
+                    (namedNanos.join() - startNanos) / 1e9, (System.nanoTime() - startNanos) / 1e9, operations);
         }
     }
 }
