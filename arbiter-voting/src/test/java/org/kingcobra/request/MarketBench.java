@@ -119,6 +119,7 @@ final class MarketBench {
     MarketBench restored() {
         MarketBench copy = new MarketBench(harness.restoredCopy(), stakes);
         copy.idsMade.putAll(idsMade);
+        copy.harness.service(Stakes.class).suspended.addAll(harness.service(Stakes.class).suspended);
         return copy;
     }
 

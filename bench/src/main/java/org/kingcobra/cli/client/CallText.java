@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Wire;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
@@ -40,10 +42,15 @@ final class CallText {
     private final AddressBook names;
     private final RequestedOperation request;
     private final Reply reply;
+    private final boolean isTransfer;
     private final Optional<NamedRequest> named;
 
-    CallText(ApiSchema schema, AddressBook names, Proven.Answered call) {
-        this.schema = schema;
+    CallText(List<Mount> mounts, AddressBook names, Proven.Answered call) {
+        this.schema = Services.schema(mounts, RecordCodec.NEWEST);
+        this.isTransfer = !call.isQuery()
+                && mounts.stream()
+                        .anyMatch(mount -> mount.tag() == call.request().service()
+                                && mount.name().equals(Ledger.NAME));
         this.names = names;
         this.request = call.request();
         this.reply = call.reply();
@@ -104,7 +111,7 @@ final class CallText {
             typed(TrailOf.class).ifPresent(query -> lines.addAll(trail(query)));
             typed(Redeem.class).flatMap(redeem -> doubleSpend()).ifPresent(lines::add);
             typed(ShowReading.class).map(show -> equivocation(show.told())).ifPresent(lines::add);
-            lines.addAll(request.service() == Ledger.TAG ? transfer() : List.of());
+            lines.addAll(isTransfer ? transfer() : List.of());
         }
         return lines;
     }
@@ -153,7 +160,7 @@ final class CallText {
                 + " of channel " + SafeText.of(told.channel()) + ", and sent the group another interval.";
     }
 
-    /** The moves of a transfer of all coins or none. The ledger has checked its columns, or it would not be done. */
+    /** The moves of a transfer of all coins or none. The group's services may differ from the reader's, so the columns are checked. */
     private List<String> transfer() {
         Transfer columns;
         try {
@@ -161,6 +168,15 @@ final class CallText {
                     .getTransfer();
         } catch (InvalidProtocolBufferException e) {
             return List.of(); // The report shows the bytes.
+        }
+        boolean hasReceivers =
+                (columns.getReceiversCount() == 1 || columns.getReceiversCount() == columns.getCoinsCount())
+                        && columns.getReceiverTableList().stream().allMatch(key -> key.size() == ClientId.BYTES)
+                        && (columns.getReceiverTableCount() == 0
+                                || columns.getReceiversList().stream()
+                                        .allMatch(index -> index >= 0 && index < columns.getReceiverTableCount()));
+        if (!hasReceivers) {
+            return List.of();
         }
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < Math.min(columns.getCoinsCount(), TRANSFERS_SHOWN); i++) {

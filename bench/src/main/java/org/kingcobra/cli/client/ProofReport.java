@@ -16,8 +16,6 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.SafeText;
 
@@ -44,7 +42,7 @@ final class ProofReport {
         this.group = group;
         this.names = names;
         if (proven instanceof Proven.Answered call) {
-            CallText text = new CallText(Services.schema(mounts, RecordCodec.NEWEST), names, call);
+            CallText text = new CallText(mounts, names, call);
             kind = "receipt";
             call.faultRecord().ifPresentOrElse(record -> explain(call, record), () -> explain(call, text));
             details = json -> write(call, text, json);
@@ -120,13 +118,6 @@ final class ProofReport {
         for (Proven.Culprit culprit : culprits) {
             proves.add("Replica " + culprit.seat() + " (key " + AddressBook.hex(culprit.key()) + ") is faulty: it "
                     + offence(culprit) + ".");
-            culprit.witnesses().ifPresent(witnesses -> {
-                proves.add(signed(witnesses) + " the other results.");
-                limits.add("It rests on the word of these " + witnesses.keys().size()
-                        + " replicas. If all of them are faulty, the accused may be correct.");
-                limits.add("A service that is not deterministic makes a correct replica sign other results too.");
-                explainKeys(witnesses);
-            });
         }
         limits.add("It shows no intent. A bug, a restored disk or a stolen key leaves the same evidence.");
         limits.add("It does not show that the other replicas are correct, or that the group has acted on it.");
@@ -236,9 +227,7 @@ final class ProofReport {
             json.writeStringField("key", AddressBook.hex(culprit.key()));
             json.writeStringField("offence", culprit.kind().name());
             json.writeNumberField("sequence", culprit.sequence());
-            if (culprit.witnesses().isPresent()) {
-                write("witnesses", culprit.witnesses().get(), json);
-            }
+
             json.writeEndObject();
         }
         json.writeEndArray();

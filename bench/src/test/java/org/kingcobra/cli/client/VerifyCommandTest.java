@@ -40,8 +40,6 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -237,27 +235,24 @@ class VerifyCommandTest {
     }
 
     @Test
-    void aProofNamesTheReplicaAndItsWitnesses() throws IOException {
-        List<ByteString> replies = List.of(signed(3, "lie"), signed(0, "truth"), signed(2, "truth"));
+    void aProofNamesTheReplica() throws IOException {
+        List<ByteString> replies = List.of(nonsense(3));
         ByteString file = ProofFile.of(ProofFile.Kind.FAULTY_REPLY, config.chain(), replies)
                 .encode();
         CommandRun run = verify(file);
         assertSays(
                 ExitCode.OK, "Replica 3 (key " + AddressBook.hex(REPLICAS.get(3).id()) + ") is faulty", run);
-        assertSays(ExitCode.OK, "replicas 0, 2 signed the other results", run);
-        assertSays(ExitCode.OK, "\"offence\":\"CONTRADICTS_ITS_BATCH\",\"sequence\":9", verify(file, "--json"));
+
+        assertSays(ExitCode.OK, "\"offence\":\"SIGNED_NONSENSE\",\"sequence\":9", verify(file, "--json"));
     }
 
-    private ByteString signed(int replica, String topic) {
+    private ByteString nonsense(int replica) {
         Attestation.Builder batch = Attestation.newBuilder()
                 .setGroup(config.genesis().groupId().bytes())
                 .setReplica(replica)
                 .setSequence(9)
                 .setChainHead(Digest.ZERO.bytes());
-        Leaf leaf = Leaf.newBuilder()
-                .setEvent(PublishedEvent.newBuilder().setTopic(topic))
-                .build();
-        return SignedReplies.alone(REPLICAS.get(replica), batch, leaf.toByteString())
+        return SignedReplies.alone(REPLICAS.get(replica), batch, ByteString.copyFromUtf8("no answer"))
                 .toByteString();
     }
 

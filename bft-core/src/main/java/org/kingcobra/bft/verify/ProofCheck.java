@@ -4,10 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -34,7 +32,6 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Wire;
 import org.kingcobra.bft.verify.Proven.Culprit;
 import org.kingcobra.bft.verify.Proven.Signers;
@@ -61,8 +58,7 @@ final class ProofCheck {
                         case FAULTY_VOTES ->
                             new Proven.Faults(
                                     parts.stream().map(check::faultyVotes).toList());
-                        case FAULTY_REPLY ->
-                            new Proven.Faults(List.of(check.faultyReply(parts.get(0), parts.subList(1, parts.size()))));
+                        case FAULTY_REPLY -> new Proven.Faults(List.of(check.faultyReply(parts)));
                     });
         } catch (IllegalArgumentException e) {
             return Decoded.invalid(String.valueOf(e.getMessage()));
@@ -104,7 +100,7 @@ final class ProofCheck {
         List<CoseReceipt> receipts = parts.subList(2, parts.size()).stream()
                 .map(part -> CoseReceipt.decode(part, entry.group()))
                 .toList();
-        Signers signers = signers(receipts.stream().map(CoseReceipt::signer).toList(), GroupSize::quorum);
+        Signers signers = signers(receipts.stream().map(CoseReceipt::signer).toList());
         Attestation batch = signedBatch(receipts.get(0), parts.get(1));
         checkArgument(batch.getSequence() == entry.sequence(), "its entry and its signatures name different batches");
         for (CoseReceipt receipt : receipts.subList(1, receipts.size())) {
@@ -172,18 +168,18 @@ final class ProofCheck {
         }
     }
 
-    /** Finds the newest configuration in which all these keys vote and are as many as needed. */
-    private Signers signers(List<ClientId> keys, ToIntFunction<GroupSize> needed) {
+    /** Finds the newest configuration in which all these keys vote and are a quorum. */
+    private Signers signers(List<ClientId> keys) {
         checkArgument(keys.stream().distinct().count() == keys.size(), "it counts one signer twice");
         List<Configuration> seated = chain.newestFirst()
                 .filter(known -> keys.stream().allMatch(key -> known.votes(known.seatOf(key))))
                 .toList();
         checkArgument(!seated.isEmpty(), "its signers are not the voters of any one configuration of the group");
         Configuration configuration = seated.stream()
-                .filter(known -> keys.size() >= needed.applyAsInt(known.size()))
+                .filter(known -> keys.size() >= known.size().quorum())
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "it needs " + needed.applyAsInt(seated.get(0).size()) + " signers, and has " + keys.size()));
+                        "it needs " + seated.get(0).size().quorum() + " signers, and has " + keys.size()));
         Configuration newest = chain.newest();
         return new Signers(
                 configuration,
@@ -197,49 +193,24 @@ final class ProofCheck {
                         "its votes are damaged, are not signed by a replica of the group, or break no rule"));
         Evidence evidence = MessageCodec.decodeEvidence(part).orElseThrow();
         ReplicaFault.Kind kind = HostValidation.kindOf(evidence);
-        return new Culprit(key, evidence.accused(), kind, evidence.slot().sequence(), Optional.empty());
+        return new Culprit(key, evidence.accused(), kind, evidence.slot().sequence());
     }
 
-    private Culprit faultyReply(ByteString accused, List<ByteString> others) throws InvalidProtocolBufferException {
+    /** Other replicas' replies prove nothing against a well-formed one: a retired key and one faulty voter could sign them. */
+    private Culprit faultyReply(List<ByteString> parts) throws InvalidProtocolBufferException {
+        checkArgument(parts.size() == 1, "expected one reply, got %s", parts.size());
+        ByteString accused = parts.get(0);
         Attestation claim = attestation(accused);
         ClientId key = verifier.signer(accused)
                 .orElseThrow(
                         () -> new IllegalArgumentException("no replica of the group has signed the accused reply"));
-        if (others.isEmpty()) {
-            checkArgument(
-                    verifier.signerOfNonsense(accused).isPresent(),
-                    "the accused reply is well-formed, and the file holds no replies that contradict it");
-            return new Culprit(
-                    key, claim.getReplica(), ReplicaFault.Kind.SIGNED_NONSENSE, claim.getSequence(), Optional.empty());
-        }
-        Attestation truth = attestation(others.get(0));
-        List<ClientId> witnesses = new ArrayList<>();
-        for (ByteString other : others) {
-            Attestation told = attestation(other);
-            checkArgument(
-                    verifier.reply(other).isPresent(), "no replica of the group has signed a contradicting reply");
-            checkArgument(
-                    told.getSequence() == claim.getSequence()
-                            && told.getSequence() != SignedReplies.NO_BATCH
-                            && told.getHistory().equals(claim.getHistory()),
-                    "its replies are not about the same batch");
-            checkArgument(hasSameOutcome(told, truth), "the contradicting replies disagree with each other");
-            witnesses.add(verifier.signer(other).orElseThrow());
-        }
-        checkArgument(!hasSameOutcome(claim, truth), "its replies agree, so they show no fault");
-        return new Culprit(
-                key,
-                claim.getReplica(),
-                ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
-                claim.getSequence(),
-                Optional.of(signers(witnesses, GroupSize::oneCorrect)));
+        checkArgument(
+                verifier.signerOfNonsense(accused).isPresent(),
+                "the accused reply is well-formed, so only the group's record can convict it");
+        return new Culprit(key, claim.getReplica(), ReplicaFault.Kind.SIGNED_NONSENSE, claim.getSequence());
     }
 
     private static Attestation attestation(ByteString signedReply) throws InvalidProtocolBufferException {
         return SignedReplies.attestationOf(Wire.parse(SignedReply.getDefaultInstance(), signedReply));
-    }
-
-    private static boolean hasSameOutcome(Attestation one, Attestation other) {
-        return one.getRoot().equals(other.getRoot()) && one.getChainHead().equals(other.getChainHead());
     }
 }

@@ -2,7 +2,6 @@ package org.kingcobra.bft.verify;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +47,7 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
         RECEIPT("receipt"),
         /** Replicas broke the ordering protocol. Each part is evidence for {@link OfflineVerifier#convicted}. */
         FAULTY_VOTES("faulty votes"),
-        /** A replica signed a wrong reply. Parts: that reply, and unless it is malformed the replies of f+1 or more others. */
+        /** A replica signed a malformed reply, which is the only part. */
         FAULTY_REPLY("faulty reply");
 
         private final String label;
@@ -77,16 +76,17 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
     /**
      * The file of a fault that a client or an audit has found.
      *
-     * @throws IllegalArgumentException unless the fault {@link ReplicaFault#isProof() is proof}
+     * @throws IllegalArgumentException unless the fault {@link ReplicaFault#isProof() is proof} by itself. A false reply is not: see {@link #fetch}
      */
     public static ProofFile of(ReplicaFault fault, ConfigurationChain chain) {
         checkArgument(fault.isProof(), "expected a fault that convinces a stranger, got %s", fault.kind());
-        boolean isReply = fault.kind() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH
-                || fault.kind() == ReplicaFault.Kind.SIGNED_NONSENSE;
+        checkArgument(
+                fault.kind() != ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
+                "only the group can judge a well-formed reply: fetch its conviction with ProofFile.fetch");
         return of(
-                isReply ? Kind.FAULTY_REPLY : Kind.FAULTY_VOTES,
+                fault.kind() == ReplicaFault.Kind.SIGNED_NONSENSE ? Kind.FAULTY_REPLY : Kind.FAULTY_VOTES,
                 chain,
-                Lists.asList(fault.evidence(), fault.contradictedBy().toArray(ByteString[]::new)));
+                List.of(fault.evidence()));
     }
 
     /**

@@ -65,7 +65,6 @@ public sealed interface Proven {
      *
      * @param seat the key's replica id when it signed
      * @param sequence the batch that it signed about
-     * @param witnesses the replicas that contradict a reply; empty where the key's own signatures are the whole proof
      */
-    record Culprit(ClientId key, int seat, ReplicaFault.Kind kind, long sequence, Optional<Signers> witnesses) {}
+    record Culprit(ClientId key, int seat, ReplicaFault.Kind kind, long sequence) {}
 }

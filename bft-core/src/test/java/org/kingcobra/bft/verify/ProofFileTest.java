@@ -179,38 +179,19 @@ class ProofFileTest {
     }
 
     @Test
-    void aReplyIsFalseOnlyIfEnoughOthersContradictItInItsBatch() {
-        SignedReply accused = Replies.signed(3, 9, LIE);
-        SignedReply first = Replies.signed(0, 9, TRUTH);
-        Proven.Culprit culprit = culprit(Kind.FAULTY_REPLY, replies(accused, first, Replies.signed(1, 9, TRUTH)));
-        assertEquals(
-                List.of(REPLICAS.get(3).id(), ReplicaFault.Kind.CONTRADICTS_ITS_BATCH, 9L),
-                List.of(culprit.key(), culprit.kind(), culprit.sequence()));
-
-        assertRefused("well-formed", Kind.FAULTY_REPLY, replies(accused));
-        assertRefused("needs 2 signers", Kind.FAULTY_REPLY, replies(accused, first));
-        assertRefused("twice", Kind.FAULTY_REPLY, replies(accused, first, first));
-        assertRefused("same batch", Kind.FAULTY_REPLY, replies(accused, first, Replies.signed(1, 8, TRUTH)));
-        assertRefused("each other", Kind.FAULTY_REPLY, replies(accused, first, Replies.signed(1, 9, LIE)));
-        assertRefused("no replica", Kind.FAULTY_REPLY, replies(accused, first, Replies.forged(1, 9, TRUTH)));
+    void otherRepliesCannotFrameAWellFormedOne() {
+        SignedReply honest = Replies.signed(0, 9, TRUTH);
+        assertRefused("well-formed", Kind.FAULTY_REPLY, replies(honest));
         assertRefused(
-                "no replica",
+                "expected one reply",
                 Kind.FAULTY_REPLY,
-                replies(Replies.forged(3, 9, LIE), first, Replies.signed(1, 9, TRUTH)));
-        assertRefused(
-                "no fault",
-                Kind.FAULTY_REPLY,
-                replies(Replies.signed(3, 9, TRUTH), first, Replies.signed(1, 9, TRUTH)));
-        assertRefused(
-                "same batch",
-                Kind.FAULTY_REPLY,
-                replies(Replies.signed(3, 0, LIE), Replies.signed(0, 0, TRUTH), Replies.signed(1, 0, TRUTH)));
+                replies(honest, Replies.signed(2, 9, LIE), Replies.signed(3, 9, LIE)));
+        assertRefused("no replica", Kind.FAULTY_REPLY, replies(Replies.forged(3, 9, LIE)));
     }
 
     @Test
     void aChangedByteInAProofNeverMovesTheBlame() {
-        List<ByteString> parts =
-                replies(Replies.signed(3, 9, LIE), Replies.signed(0, 9, TRUTH), Replies.signed(1, 9, TRUTH));
+        List<ByteString> parts = replies(Replies.signed(3, 9, ByteString.copyFromUtf8("no answer")));
         ByteString file = ProofFile.of(Kind.FAULTY_REPLY, CHAIN, parts).encode();
         Proven original = proven(file, CHAIN);
         for (int at = 0; at < file.size(); at++) {
@@ -229,7 +210,7 @@ class ProofFileTest {
     void aMalformedReplyConvictsAlone() {
         SignedReply nonsense = Replies.signed(2, 9, ByteString.copyFromUtf8("no answer"));
         assertEquals(
-                new Proven.Culprit(REPLICAS.get(2).id(), 2, ReplicaFault.Kind.SIGNED_NONSENSE, 9, Optional.empty()),
+                new Proven.Culprit(REPLICAS.get(2).id(), 2, ReplicaFault.Kind.SIGNED_NONSENSE, 9),
                 culprit(Kind.FAULTY_REPLY, replies(nonsense)));
     }
 
@@ -240,7 +221,7 @@ class ProofFileTest {
         Vote other = members.sign(1, REPLICAS.get(1), SignedKind.WRITE, members.slot(0, 5), SampleReceipts.HEAD);
         ByteString twice = MessageCodec.encode(new Evidence.Equivocation(one, other));
         assertEquals(
-                new Proven.Culprit(REPLICAS.get(1).id(), 1, ReplicaFault.Kind.VOTED_TWICE, 5, Optional.empty()),
+                new Proven.Culprit(REPLICAS.get(1).id(), 1, ReplicaFault.Kind.VOTED_TWICE, 5),
                 culprit(Kind.FAULTY_VOTES, List.of(twice)));
         assertRefused(
                 "break no rule",

@@ -3,6 +3,8 @@ package org.kingcobra.bft.internal.client;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -103,8 +105,8 @@ public final class ClientCore<C> {
     /** By the number of the operation. */
     private final TreeMap<Long, ReceiptCollector<C>> receipts = new TreeMap<>();
 
-    /** When each key was last accused. */
-    private final Map<ClientId, Long> accusedMicros = new TreeMap<>();
+    /** When each key was last accused of each kind of fault. So proof that the group refuses blocks no other kind. */
+    private final Table<ClientId, ReplicaFault.Kind, Long> accusedMicros = TreeBasedTable.create();
 
     private boolean hasEnded;
     /** Whether the group has forgotten this client: it goes on with a fresh number once nothing is in flight. */
@@ -341,8 +343,9 @@ public final class ClientCore<C> {
     private void addAccusation(ReplicaFault fault, long nowMicros) {
         Optional<ClientId> accused = io.configuration()
                 .key(fault.replica())
-                .filter(key -> nowMicros - accusedMicros.getOrDefault(key, nowMicros - ACCUSE_AGAIN_MICROS)
-                        >= ACCUSE_AGAIN_MICROS);
+                .filter(key ->
+                        nowMicros - accusedMicros.row(key).getOrDefault(fault.kind(), nowMicros - ACCUSE_AGAIN_MICROS)
+                                >= ACCUSE_AGAIN_MICROS);
         if (hasEnded || !fault.isProof() || accused.isEmpty()) {
             return;
         }
@@ -350,8 +353,9 @@ public final class ClientCore<C> {
             ByteString command = HostCommands.accuseOfReply(
                     SignedReply.parseFrom(fault.evidence()),
                     Math.min(ACCUSED_REPLY_BYTES_MAX, settings.envelopeBytes()));
-            accusedMicros.put(accused.get(), nowMicros);
+
             if (command.size() <= ACCUSED_REPLY_BYTES_MAX) { // A malformed attestation may have any size.
+                accusedMicros.put(accused.get(), fault.kind(), nowMicros);
                 add(new RequestedOperation(HostCommands.TAG, command), io.accuser());
             }
         } catch (InvalidProtocolBufferException e) {

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -50,9 +51,11 @@ abstract class FaultyReplicaContract extends ContractSupport {
             assertEquals(liar, verified.orElseThrow().replica());
             ConfigurationChain chain = ConfigurationChain.of(contract.group.genesis());
             Receipt<ByteString> receipt = client.receipt(Chronicle.TAG, Chronicle.line("with a receipt"));
-            for (ByteString file : List.of(ProofFile.of(fault, chain).encode(), receipt.file())) {
-                assertEquals("", ProofFile.verify(file, chain).match(proven -> "", reason -> reason));
-            }
+            assertEquals("", ProofFile.verify(receipt.file(), chain).match(proven -> "", reason -> reason));
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> ProofFile.of(fault, chain),
+                    "only the group judges a false reply");
             assertEquals(
                     List.of(liar),
                     client.faults().stream()
