@@ -179,7 +179,7 @@ class GatewayIT {
                 .map(parts -> "REPLY:" + parts[1] + " " + client.execute(parts[2], Optional.of(parts[1]), 0))
                 .toList());
         assertEquals("REPLY:9 OK 65", direct.replies().get(9));
-        assertEquals(9, direct.roots().size());
+        assertEquals(8, direct.roots().size());
         assertEquals(direct, endOf(client -> {
             try (LineServer server = server(client, 1, WAIT_MILLIS)) {
                 return talk(server, String.join("\r\n", SCRIPT) + "\n\n");

@@ -141,15 +141,16 @@ class SimCommandsTest {
 
     @Test
     void aPlantedBugIsLookedForByName() {
-        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--schedules", "2");
-        assertTrue(run.lines().get(0).matches("FOUND locks-by-f-plus-1 \\d+ \\d+\\.\\d \\d+"), run::out);
+        CommandRun run = CommandRun.of("sim", "planted", "--bug", "same-vote-counts-again", "--schedules", "2");
+        assertTrue(run.lines().get(0).matches("FOUND same-vote-counts-again \\d+ \\d+\\.\\d \\d+"), run::out);
         assertTrue(run.lines().get(1).matches("found 1 of 1, median shrunk plan \\d+ faults"), run::out);
         assertEquals(ExitCode.OK, run.status());
     }
 
     @Test
     void withoutShrinkingAPlantedBugKeepsTheFaultsThatWereDrawn() {
-        CommandRun run = CommandRun.of("sim", "planted", "--bug", "locks-by-f-plus-1", "--no-shrink", "--threads", "1");
+        CommandRun run =
+                CommandRun.of("sim", "planted", "--bug", "same-vote-counts-again", "--no-shrink", "--threads", "1");
         int tried = Integer.parseInt(
                 Splitter.on(' ').splitToList(run.lines().get(0)).get(2));
         int drawn = Simulation.generate(Schedules.seed(1, tried - 1), 4)
