@@ -59,7 +59,7 @@ public final class Merit<M> {
     /**
      * The standing of one member, in rating points.
      *
-     * @param praise the faded sum of all positive citations of the member, whoever gave them
+     * @param praise the faded sum of all positive citations of the member, from any key
      */
     public record Score<M>(M member, boolean isSeed, double trust, double blame, double praise) {
         /** Between 0 and 1. It is 1/2 for a member of whom the seeds know nothing. */

@@ -42,7 +42,7 @@ public record CourtCase(
         APPEAL
     }
 
-    /** What a buyer sends with a dispute, to reveal the nonce after the seller has chosen its own. */
+    /** The hash that a buyer sends with a dispute. It reveals the nonce after the seller has chosen its own. */
     public static Digest commitment(Digest nonce) {
         return Digest.hasher().addSized(COMMITMENT_DOMAIN).add(nonce).digest();
     }

@@ -90,7 +90,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
         return call.call(new Ask(this, key, question, evidence));
     }
 
-    /** What a proven offence has cost its victim, in the ledger's unit of value. */
+    /** The loss that a proven offence has caused its victim, in the ledger's unit of value. */
     public record Damage(ClientId victim, long amount) {
         public Damage {
             checkArgument(amount >= 0, "expected a damage of at least 0, got %s", amount);

@@ -148,7 +148,7 @@ final class ReplicaSection {
                 seat.address());
     }
 
-    /** What has become of a convicted replica. */
+    /** The consequence for a convicted replica. */
     static String consequence(FaultRecord record, Conviction conviction) {
         if (conviction.lift().isPresent()) {
             return "lifted by the authority";

@@ -222,7 +222,7 @@ final class MarketAct {
         return honestObservations;
     }
 
-    /** What each rival has lost, apart from its bond and from the price of the goods that it got. */
+    /** Each rival's loss, apart from its bond and from the price of the goods that it got. */
     SortedMap<String, Long> rivalLosses(long bond) {
         SortedMap<String, Long> losses = new TreeMap<>();
         for (String rival : cast.with(Conduct.RIVAL)) {

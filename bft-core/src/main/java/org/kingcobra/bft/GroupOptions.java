@@ -94,7 +94,7 @@ public record GroupOptions(
                 standbys);
     }
 
-    /** So many standbys run beside the n replicas, with the ids from n on. The group needs {@link #withAuthority an authority}. */
+    /** This many standbys run beside the n replicas, with the ids from n on. The group needs {@link #withAuthority an authority}. */
     public GroupOptions withStandbys(int count) {
         return new GroupOptions(
                 engine, settings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority, count);

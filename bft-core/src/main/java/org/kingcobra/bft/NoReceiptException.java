@@ -12,7 +12,7 @@ public final class NoReceiptException extends ClientException {
         this.reply = reply;
     }
 
-    /** What f+1 replicas have answered. */
+    /** The answers of f+1 replicas. */
     public Reply reply() {
         return reply;
     }

@@ -10,7 +10,7 @@ import java.math.BigInteger;
  * <p>The record holds the test's constants, and the caller keeps one {@code int} score for each subject. A score starts at 0 and
  * counts sixteenths of a bit of evidence. The arithmetic is exact, so replicated code may use it.
  *
- * <p>Suppose that an honest observation is bad with a chance of at most p0, whatever came before. Then n observations raise a false
+ * <p>Suppose that an honest observation is bad with a chance of at most p0, given any history. Then n observations raise a false
  * alarm with a chance of at most n / 2^thresholdBits, however often the score is looked at. Faults that come in runs break this
  * assumption.
  *

@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.Rational;
  * Four misses close together raise an alarm, and the alarm lasts until the score is 0 again.
  *
  * <p>While at most tau sensors are faulty, a sensor whose interval holds the truth never misses. A sensor that misses with a chance of at
- * most 0.27 %, whatever came before, raises an alarm within n rounds with a chance of at most n / 2^20. Real misses come in runs, so
+ * most 0.27 %, given any history, raises an alarm within n rounds with a chance of at most n / 2^20. Real misses come in runs, so
  * the intervals must cover the differences between the sensors' places.
  *
  * @param score in sixteenths of a bit, from 0 to {@link Cusum#scoreMax()}

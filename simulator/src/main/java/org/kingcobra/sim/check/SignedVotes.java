@@ -26,7 +26,7 @@ public final class SignedVotes implements Check {
 
     private record Ballot(SignedKind kind, Slot slot) {}
 
-    /** What one replica has signed in one membership, in all its runs and incarnations. */
+    /** The votes that one replica has signed in one membership, in all its runs and incarnations. */
     private static final class Signed {
         private final Map<Ballot, Digest> votes = new HashMap<>(); // never iterated
         private final TreeMap<Long, List<Slot>> acceptsBySequence = new TreeMap<>();
