@@ -70,7 +70,7 @@ class GroupClientFaultsTest {
                 client.faults().stream().map(ReplicaFault::kind).collect(Collectors.toSet()));
         assertTrue(client.faults().size() <= FaultLog.FAULTS_OF_A_KIND_MAX + 1);
         assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == 0));
-        assertEquals(1, accusations());
+        assertEquals(2, accusations(), "one for each kind of proof");
     }
 
     @Test
