@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Crowds of keys that cost nothing take everything there is, and lock out nobody who has something at stake. */
-@Tag("full")
+@Tag("nightly")
 class CrowdTest {
     private final MarketBench bench = MarketBench.withSally();
 

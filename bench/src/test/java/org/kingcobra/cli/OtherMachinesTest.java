@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** That a run is a function of its scenario, and of nothing that is another in each Java machine: addresses, seeds, timing. */
-@Tag("full")
+@Tag("nightly")
 class OtherMachinesTest {
     private static final int MINUTES_MAX = 2;
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -25,6 +26,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * Plants one bug at a time in the source of {@link Inventory}, and runs {@link InventorySimTest} on it. That test must fail
  * within its 100 schedules, with a report that names the record.
  */
+@Tag("nightly")
 class PlantedInventoryBugsIT {
     private static final Path SOURCES = Path.of("src", "main", "java", "org", "kingcobra", "shop");
     private static final Path TESTS = Path.of("src", "test", "java", "org", "kingcobra", "shop");

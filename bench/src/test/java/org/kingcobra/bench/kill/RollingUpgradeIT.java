@@ -158,6 +158,7 @@ public class RollingUpgradeIT {
     }
 
     @Test
+    @Tag("nightly")
     void afterTheAuthoritysOrderAnOldReplicaStopsUntilItIsUpgraded() {
         List.of(0, 1, 2).forEach(id -> group.start(id, NewRelease.class));
         group.start(3);

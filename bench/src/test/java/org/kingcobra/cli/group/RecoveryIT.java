@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.kingcobra.mac.TrailProof;
 
 /** An operator's worst day, with the command line and a process for each replica. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("nightly")
 class RecoveryIT {
     private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
 

@@ -95,6 +95,7 @@ class FaultyReplicasIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("nightly")
     void theGroupGoesOnWithRightAnswers(Behaviour behaviour, @TempDir Path folder) {
         GroupOptions options = mayRestart(behaviour) ? PATIENT.withFolder(folder, Durability.DURABLE) : PATIENT;
         try (FaultyReplicas replicas = FaultyReplicas.start(4, options, Mount.of(Counting::new));

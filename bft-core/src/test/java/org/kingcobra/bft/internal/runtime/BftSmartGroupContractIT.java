@@ -1,8 +1,10 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.junit.jupiter.api.Tag;
 import org.kingcobra.bft.GroupOptions;
 
 /** The published BFT-SMaRt artifact behind its adapter. */
+@Tag("nightly")
 class BftSmartGroupContractIT extends ReplicaGroupContract {
     @Override
     protected GroupOptions engine() {

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
@@ -38,6 +39,7 @@ import org.kingcobra.bft.model.Identity;
  * Three processes with one key send 10,000 commands over TLS. One is killed with commands in flight, and restarts.
  * Process p sends the commands p, p+3, p+6 and so on. Commands with an even number have a request id.
  */
+@Tag("nightly")
 class SeveralInstancesIT {
     private static final int COMMANDS = 10_000;
     private static final int PROCESSES = 3;

@@ -19,6 +19,7 @@ class SoakIT {
 
     @ParameterizedTest
     @CsvSource({"3000, 1, 1", "50000, 100, 1", "300, 8, 100000"})
+    @Tag("nightly")
     void liveHeapStaysLevel(long interval, int perEnvelope, int bytes) throws Exception {
         soak(3 * interval, interval, perEnvelope, bytes);
     }
