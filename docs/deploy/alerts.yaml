@@ -74,7 +74,7 @@ groups:
         expr: quantile by (job) (0.5, increase(kingcobra_leader_changes_total[15m])) > 8
         labels: {severity: warning}
         annotations:
-          summary: "The leader changes often. Check links, CPU throttling and garbage collection."
+          summary: "Leaders are often replaced before their terms end. Check links, CPU throttling and garbage collection."
       - alert: KingCobraOverloaded
         expr: quantile by (job) (0.5, rate(kingcobra_busy_answers_total[1m])) > 0
         for: 10m

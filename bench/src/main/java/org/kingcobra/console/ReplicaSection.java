@@ -52,7 +52,7 @@ final class ReplicaSection {
                         .orElse("No replica has been reached yet. ")
                 + status.map(reports -> (reports.leader().isPresent()
                                         ? "A quorum follows replica "
-                                                + reports.leader().getAsInt() + " as leader. "
+                                                + reports.leader().getAsInt() + " as leader. Leaders take turns. "
                                         : "No quorum follows one leader. ")
                                 + progress(reports))
                         .orElse("");

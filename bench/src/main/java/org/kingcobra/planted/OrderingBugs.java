@@ -76,7 +76,7 @@ final class OrderingBugs {
                 bug(
                         "votes-before-the-sync",
                         "a replica proposes and votes in a regency that no SYNC has started",
-                        in("Regencies", "return synced && stopped() <= installed;", "return stopped() <= installed;")),
+                        in("Regencies", "return synced && stopped() <= installed", "return stopped() <= installed")),
                 bug(
                         "later-votes-contradict",
                         "votes of different regencies pass for equivocation",

@@ -153,15 +153,20 @@ public record GroupOptions(
      * @param formatVersion the newest format that a replica of the engine {@code smart} sends, logs and reads. Replicas may differ in
      *     it. A replica refuses to start on a log of a newer format (docs/formats.md)
      * @param confirmedEpochMicros a moment that the operator knows to have come, or 0: see {@link #withConfirmedEpochMicros}
+     * @param leaderTermMillis how long each leader serves: see {@link #withLeaderTermMillis}
      */
     public record EngineSettings(
             int leaderTimeoutMillis,
             int batchEnvelopesMax,
             int envelopeBytesMax,
             FormatVersion formatVersion,
-            long confirmedEpochMicros) {
+            long confirmedEpochMicros,
+            int leaderTermMillis) {
         /** The largest jump of agreed time that needs no consent. It is shorter than any month. */
         public static final int CLOCK_JUMP_DAYS_MAX = 21;
+
+        private static final int TERM_MILLIS = 5_000;
+        private static final int TERM_MILLIS_MAX = 600_000;
 
         public static final EngineSettings DEFAULT = new EngineSettings(1_000, 400, 4 << 20);
 
@@ -170,6 +175,11 @@ public record GroupOptions(
                     leaderTimeoutMillis >= 10,
                     "expected a leader timeout of at least 10 ms, got %s",
                     leaderTimeoutMillis);
+            checkArgument(
+                    leaderTermMillis >= 10 && leaderTermMillis <= TERM_MILLIS_MAX,
+                    "expected a leader's term of 10 to %s ms, got %s",
+                    TERM_MILLIS_MAX,
+                    leaderTermMillis);
             checkArgument(batchEnvelopesMax >= 1, "expected batches of at least 1 envelope, got %s", batchEnvelopesMax);
             checkArgument(
                     envelopeBytesMax >= 1_024, "expected envelopes of at least 1,024 bytes, got %s", envelopeBytesMax);
@@ -179,18 +189,42 @@ public record GroupOptions(
                     confirmedEpochMicros);
         }
 
-        /** With the newest format. */
+        /** With the newest format and the default term. */
         public EngineSettings(int leaderTimeoutMillis, int batchEnvelopesMax, int envelopeBytesMax) {
-            this(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, FormatVersion.NEWEST, 0);
+            this(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, FormatVersion.NEWEST, 0, TERM_MILLIS);
         }
 
         public EngineSettings withFormatVersion(FormatVersion version) {
             return new EngineSettings(
-                    leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, version, confirmedEpochMicros);
+                    leaderTimeoutMillis,
+                    batchEnvelopesMax,
+                    envelopeBytesMax,
+                    version,
+                    confirmedEpochMicros,
+                    leaderTermMillis);
         }
 
         public EngineSettings withLeaderTimeoutMillis(int millis) {
-            return new EngineSettings(millis, batchEnvelopesMax, envelopeBytesMax, formatVersion, confirmedEpochMicros);
+            return new EngineSettings(
+                    millis, batchEnvelopesMax, envelopeBytesMax, formatVersion, confirmedEpochMicros, leaderTermMillis);
+        }
+
+        /**
+         * Sets how long each leader serves before the next voter takes over. A slow or censoring leader does harm for one
+         * term at a time, and each hand-over pauses the group for about four message delays (docs/failover.md). A term lasts at
+         * least the leader timeout. Give all replicas the same value. The engine {@code bftsmart} has no terms.
+         *
+         * @param millis 10 to 600,000; the default is 5,000
+         * @throws IllegalArgumentException outside that range
+         */
+        public EngineSettings withLeaderTermMillis(int millis) {
+            return new EngineSettings(
+                    leaderTimeoutMillis,
+                    batchEnvelopesMax,
+                    envelopeBytesMax,
+                    formatVersion,
+                    confirmedEpochMicros,
+                    millis);
         }
 
         /**
@@ -201,7 +235,12 @@ public record GroupOptions(
          */
         public EngineSettings withConfirmedEpochMicros(long epochMicros) {
             return new EngineSettings(
-                    leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, formatVersion, epochMicros);
+                    leaderTimeoutMillis,
+                    batchEnvelopesMax,
+                    envelopeBytesMax,
+                    formatVersion,
+                    epochMicros,
+                    leaderTermMillis);
         }
     }
 }

@@ -60,7 +60,10 @@ public interface ReplicaMetrics {
         BATCHES,
         ENVELOPES,
         BUSY_ANSWERS,
+        /** Leaders that were replaced because this replica suspected them of a fault. A healthy group has none. */
         LEADER_CHANGES,
+        /** Leaders that were left without such a suspicion: at the end of their term, or at a planned stop. */
+        COMPLETED_TERMS,
         STATE_TRANSFERS,
         DIVERGENCES,
         /** Files that it found damaged or gone, and replaces. A log that it sets aside counts once. */

@@ -41,6 +41,7 @@ public record Scenario(
     private static final String CLOCK = "clock";
     private static final String DEFERRAL = "d";
     private static final String PING = "+ping";
+    private static final String TERM = "+term";
     private static final String INSTANCES = "+instances";
     private static final String ED25519 = "ED25519";
     private static final String SPARE = "spare";
@@ -172,6 +173,9 @@ public record Scenario(
                 + (settings.pingTimeoutMicros() == OrderSettings.usualPingTimeoutMicros(settings.leaderTimeoutMicros())
                         ? ""
                         : PING + settings.pingTimeoutMicros())
+                + (settings.termMicros() == OrderSettings.usualTermMicros(settings.leaderTimeoutMicros())
+                        ? ""
+                        : TERM + settings.termMicros())
                 + (settings.deferralBytesMax() == 0 ? "" : DEFERRAL + settings.deferralBytesMax());
     }
 
@@ -269,6 +273,11 @@ public record Scenario(
             return settings(text.substring(0, deferral))
                     .withDeferralBytesMax(
                             longNumber(text.substring(deferral + DEFERRAL.length()), "bytes of deferral"));
+        }
+        int term = text.indexOf(TERM);
+        if (term >= 0) {
+            return settings(text.substring(0, term))
+                    .withTermMicros(longNumber(text.substring(term + TERM.length()), "a term"));
         }
         int ping = text.indexOf(PING);
         if (ping >= 0) {

@@ -60,7 +60,8 @@ public final class Simulation {
                 swarm.settings()
                         .with(Swarm.shortcuts(RandomStream.named(seed, "shortcuts")))
                         .withDeferralBytesMax(Swarm.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
-                        .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover"))),
+                        .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover")))
+                        .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term"))),
                 load(random, swarm)
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)),
                 swarm.healAtMicros(),

@@ -83,7 +83,7 @@ class ConvictionScenariosTest {
         assertEquals(Set.of(0, 1, 2, 3, 5), voters);
     }
 
-    /** Each REJOIN begins a membership with the next leader, so a replica could once bring its turn back. */
+    /** Neither a REJOIN nor the end of a term brings its turn back. */
     @Test
     void aConvictedReplicaDoesNotLeadAgainHoweverOftenItRejoins() {
         List<Fault> faults =

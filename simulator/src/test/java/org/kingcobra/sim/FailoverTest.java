@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.ClientLoad.ClientPace;
 import org.kingcobra.sim.check.Check;
@@ -33,7 +34,8 @@ class FailoverTest {
         final RunChecks checks;
         long answeredMicros;
         long pauseMicros;
-        long stoppedMicros;
+        long replacedMicros;
+        long replaced;
         int pings;
         int restores;
 
@@ -53,13 +55,18 @@ class FailoverTest {
         public void answered(Check.Answered event, ByteString leaf) {
             pauseMicros = Math.max(pauseMicros, event.atMicros() - answeredMicros);
             answeredMicros = event.atMicros();
+            long count = group.replica(2)
+                    .order()
+                    .map(OrderingReplica::replacedLeaders)
+                    .orElse(replaced);
+            replacedMicros = count > replaced ? answeredMicros : replacedMicros;
+            replaced = count;
         }
 
         @Override
         public void sent(long atMicros, int from, int to, SimMessage message) {
             if (message instanceof SimMessage.Ordering sent) {
                 pings += sent.message() instanceof Message.Ping ? 1 : 0;
-                stoppedMicros = sent.message() instanceof Message.Stop ? atMicros : stoppedMicros;
             }
         }
 
@@ -194,7 +201,7 @@ class FailoverTest {
     /** Every round trip takes longer than the ping timeout. */
     @ParameterizedTest
     @ValueSource(longs = {60_000, 140_000, 400_000})
-    void aSlowGroupSettlesOnALeader(long delayMicros) {
+    void aSlowGroupLearnsToLetItsLeadersServeTheirTerms(long delayMicros) {
         Run run = new Run(
                 1,
                 4,
@@ -206,12 +213,12 @@ class FailoverTest {
                 60);
         run.group.network().setPolicy(new LinkPolicy(delayMicros, 1_000, 0, 0, 0));
         run.finish();
-        System.out.println("delay " + delayMicros + " us: " + run.regency() + " leader changes, the last at "
-                + run.stoppedMicros + " of " + run.answeredMicros + " us");
-        assertTrue(run.stoppedMicros < run.answeredMicros / 2, run.group::toString);
+        System.out.println("delay " + delayMicros + " us: " + run.replaced + " leaders replaced, the last at "
+                + run.replacedMicros + " of " + run.answeredMicros + " us");
+        assertTrue(run.replacedMicros < run.answeredMicros / 2, run.group::toString);
     }
 
-    /** A rejoin begins a membership, which passes the lead on. */
+    /** A rejoin begins a membership, into which the regency is carried. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void aWipedReplicaRejoinsWithoutAPause(int seat) {

@@ -241,7 +241,7 @@ public final class Stage {
 
     /** The leader that a running replica follows. A conviction changes it without a new regency. */
     public int leader(int seat) {
-        return group.replica(seat).order().orElseThrow().membership().leader(regency(seat));
+        return group.replica(seat).order().orElseThrow().leader();
     }
 
     /** Whether it has ever asked for another leader. */

@@ -94,6 +94,12 @@ final class ReplicaCommand implements Callable<Integer> {
     private int leaderTimeoutMillis = EngineSettings.DEFAULT.leaderTimeoutMillis();
 
     @Option(
+            names = "--leader-term-ms",
+            paramLabel = "N",
+            description = "how long each leader serves; at least the leader timeout (default: ${DEFAULT-VALUE})")
+    private int leaderTermMillis = EngineSettings.DEFAULT.leaderTermMillis();
+
+    @Option(
             names = "--confirm-date",
             paramLabel = "YYYY-MM-DD",
             description = "today's date; needed after the group was stopped for more than "
@@ -126,6 +132,7 @@ final class ReplicaCommand implements Callable<Integer> {
                 id);
         EngineSettings settings = EngineSettings.DEFAULT
                 .withLeaderTimeoutMillis(leaderTimeoutMillis)
+                .withLeaderTermMillis(leaderTermMillis)
                 .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(confirmedDate.toEpochDay()))
                 .withFormatVersion(FormatVersion.of(formatVersion));
         return new ReplicaOptions(

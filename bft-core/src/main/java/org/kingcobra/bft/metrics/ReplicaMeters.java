@@ -99,7 +99,8 @@ public final class ReplicaMeters implements MeterBinder {
             case BATCHES -> "Batches executed";
             case ENVELOPES -> "Signed envelopes in those batches";
             case BUSY_ANSWERS -> "Envelopes refused for lack of room";
-            case LEADER_CHANGES -> "Times that another replica became the leader";
+            case LEADER_CHANGES -> "Leaders that were replaced on suspicion of a fault";
+            case COMPLETED_TERMS -> "Terms that ended with a regular hand-over";
             case STATE_TRANSFERS -> "States taken from peers";
             case DIVERGENCES -> "Checkpoints that differed from those of a quorum";
             case DAMAGED_FILES -> "Files that were found damaged, and are replaced";

@@ -58,6 +58,8 @@ interface Misbehaviour {
             case CENSOR -> Substitution.censoring(seat);
             case MUTATOR -> new Mutator(seat);
             case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(seat);
+            case CLINGING_LEADER -> new TermFaults.Clinging(seat);
+            case USURPER -> new TermFaults.Usurpation(seat);
             case COLLUSION -> Collusion.joined(seat);
         };
     }

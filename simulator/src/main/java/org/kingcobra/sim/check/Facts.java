@@ -74,7 +74,7 @@ public record Facts(
         List<Integer> skipped = seats.skipped(slot.membership());
         List<Integer> eligible =
                 voters(slot).stream().filter(seat -> !skipped.contains(seat)).toList();
-        return eligible.get(Math.floorMod(Membership.countOf(slot.membership()) + slot.regency(), eligible.size()));
+        return eligible.get(Math.floorMod(slot.regency(), eligible.size()));
     }
 
     /** f, so that n is at least 3f+1. */

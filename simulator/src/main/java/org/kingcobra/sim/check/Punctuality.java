@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
@@ -30,7 +31,8 @@ import org.kingcobra.sim.check.Check.Restored;
  * accord has waited a leader timeout, by its own clock, for one of these: an envelope that came to it, a sequence on which it voted, a
  * membership that is to end, or the start of the regency. It asks of its own accord unless f+1 others, or the leader, have asked before.
  *
- * <p>A closed link or a PING is a reason too. A STOP of its own accord needs the suspicions of a quorum.
+ * <p>A closed link or a PING is a reason too. So are a term that has ended, and a regency that is carried into a new
+ * membership. A STOP of its own accord needs the suspicions of a quorum.
  */
 final class Punctuality implements Check {
     /** What one replica waits for, and since when by its own clock. */
@@ -40,6 +42,7 @@ final class Punctuality implements Check {
         private final Set<Integer> unlinked = new TreeSet<>();
         private long pingedAt = Long.MIN_VALUE / 2;
         private long executed;
+        private long runSince;
         private long changeSince = Long.MAX_VALUE;
         private long startSince = Long.MAX_VALUE;
         /** When it last had waited for long. */
@@ -60,6 +63,9 @@ final class Punctuality implements Check {
 
     /** The regency after the highest one that each replica has suspected. */
     private final Map<Integer, Slot> suspected = new TreeMap<>();
+
+    /** Every replica's clock when an honest one first asked for a regency. The term cannot have begun earlier. */
+    private final Map<Slot, long[]> firstAskedMicros = new HashMap<>(); // never iterated
 
     Punctuality(Facts facts, Violations findings) {
         this.facts = facts;
@@ -96,6 +102,7 @@ final class Punctuality implements Check {
         Waiting waiting = new Waiting();
         long now = now(seat);
         waiting.startSince = now;
+        waiting.runSince = now;
         for (LogRecord entry : incarnation.records()) {
             if (entry instanceof LogRecord.Wrote wrote) {
                 waiting.voted.put(wrote.write().slot().sequence(), now);
@@ -186,8 +193,10 @@ final class Punctuality implements Check {
 
     private void suspects(long atMicros, int seat, Slot wanted) {
         boolean isRepeated = isAtLeast(suspected.get(seat), wanted);
+        boolean mayBeCarried =
+                wanted.membership() > 0 && !isAtLeast(suspected.get(seat), new Slot(wanted.membership(), 0, 0));
         suspected.merge(seat, wanted, Punctuality::later);
-        if (isRepeated || !facts.isCorrect(seat)) {
+        if (isRepeated || mayBeCarried || !facts.isCorrect(seat) || mayTermBeOver(seat, wanted)) {
             return;
         }
         Waiting waiting = seats.get(seat);
@@ -201,6 +210,16 @@ final class Punctuality implements Check {
                     0,
                     "replica " + seat + " suspects the leader before " + wanted + " without a reason"));
         }
+    }
+
+    /** The first term of a later membership may have begun in an earlier one. */
+    private boolean mayTermBeOver(int seat, Slot wanted) {
+        long[] askedMicros = firstAskedMicros.get(new Slot(wanted.membership(), wanted.regency() - 1, 0));
+        boolean isFirstTerm = askedMicros == null
+                || (wanted.membership() > 0
+                        && !firstAskedMicros.containsKey(new Slot(wanted.membership(), wanted.regency() - 2, 0)));
+        long beganMicros = askedMicros == null || isFirstTerm ? seats.get(seat).runSince : askedMicros[seat];
+        return now(seat) - beganMicros >= facts.settings().termMicros();
     }
 
     private long otherSuspicions(int seat, Slot wanted) {
@@ -236,6 +255,13 @@ final class Punctuality implements Check {
     }
 
     private void stops(long atMicros, int seat, Slot wanted) {
+        if (facts.isHonest(seat)) {
+            firstAskedMicros.computeIfAbsent(
+                    wanted,
+                    unused -> IntStream.range(0, seats.size())
+                            .mapToLong(this::now)
+                            .toArray());
+        }
         Slot before = asked.get(seat);
         asked.merge(seat, wanted, Punctuality::later);
         if ((before != null && later(before, wanted).equals(before)) || !facts.isCorrect(seat)) {

@@ -51,5 +51,9 @@ public enum Behaviour {
     /** With all others who do this: as leader tells one batch to some and another to the rest, and all vote for each with whom it was told to. */
     COLLUSION,
     /** Suspects every leader, towards some peers or all. */
-    FALSE_SUSPICION
+    FALSE_SUSPICION,
+    /** As leader never hands over, and goes on proposing after its term. */
+    CLINGING_LEADER,
+    /** Asks for the next regency that it would lead, and proposes in it ahead of its turn. */
+    USURPER
 }

@@ -114,6 +114,11 @@ public record Swarm(
         return random.pick(List.of(settings.leaderTimeoutMicros(), usual / 4, usual, usual, usual));
     }
 
+    /** Half of the runs have the shortest term, which is the leader timeout. */
+    public long termMicros(RandomStream random) {
+        return settings.leaderTimeoutMicros() * random.pick(List.of(1, 1, 2, 5));
+    }
+
     private static LinkPolicy links(RandomStream random) {
         return new LinkPolicy(
                 random.pick(List.of(0L, 100L, 500L)),

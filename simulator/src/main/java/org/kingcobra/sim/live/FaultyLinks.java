@@ -77,7 +77,8 @@ final class FaultyLinks implements AutoCloseable {
                 .withTimersMicros(
                         TimeUnit.MILLISECONDS.toMicros(engine.leaderTimeoutMillis()),
                         usual.statusMicros(),
-                        usual.idleStatusMicros());
+                        usual.idleStatusMicros())
+                .withTermMicros(TimeUnit.MILLISECONDS.toMicros(engine.leaderTermMillis()));
     }
 
     Links around(Links direct) {

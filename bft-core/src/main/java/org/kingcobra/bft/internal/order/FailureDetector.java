@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.common.math.LongMath;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -15,7 +18,7 @@ final class FailureDetector {
     private static final int PINGS_PER_TIMEOUT = 4;
     private static final int DOUBLINGS_MAX = 4;
 
-    /** One doubling of a ping timeout lasts so many leader timeouts. */
+    /** One doubling of a ping timeout lasts this many leader timeouts, and a round of terms: only the leader is pinged. */
     private static final int TIMEOUTS_PER_HALVING = 10;
 
     /**
@@ -41,6 +44,7 @@ final class FailureDetector {
     private final OrderState state;
     private final LeaderTimeout timeout;
     private final LeaderChange leaderChange;
+    private final LeaderTerm term;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
     /** The last sign of life of the leader, or the last PING to it. */
@@ -55,7 +59,8 @@ final class FailureDetector {
     private long repeatMicros = Long.MIN_VALUE;
     private boolean isLeaderLate;
 
-    FailureDetector(OrderState state, LeaderTimeout timeout, LeaderChange leaderChange) {
+    FailureDetector(OrderState state, LeaderTimeout timeout, LeaderChange leaderChange, LeaderTerm term) {
+        this.term = term;
         this.state = state;
         this.timeout = timeout;
         this.leaderChange = leaderChange;
@@ -64,7 +69,7 @@ final class FailureDetector {
     /** On a regency that was installed or has started: watch its leader. If the last one was late: double the timeout. */
     void onRegency() {
         if (isLeaderLate && !state.regencies.isSynced()) {
-            timeout.backOff();
+            timeout.backOff(state.nowMicros);
         }
         isLeaderLate = false;
         repeatMicros = Long.MIN_VALUE;
@@ -73,8 +78,16 @@ final class FailureDetector {
         countSuspicions();
     }
 
+    /** On an executed batch, if the leader should have handed over by now: suspect it. */
+    void onExecuted() {
+        onProgress();
+        if (isWatching() && state.nowMicros >= term.overdueAtMicros(state.nowMicros)) {
+            suspect();
+        }
+    }
+
     /** The leader has answered, or a batch was executed. */
-    void onProgress() {
+    private void onProgress() {
         quietSinceMicros = state.nowMicros;
         pongDueMicros = NEVER;
     }
@@ -123,12 +136,38 @@ final class FailureDetector {
         countSuspicions();
     }
 
-    /** On f+1 other replicas that suspect the leader: suspect it too. One of them is correct. */
+    /**
+     * On f+1 other replicas that suspect the leader: suspect it too. One of them is correct. On a carried regency that is
+     * not installed yet: suspect the leaders before it.
+     */
     void countSuspicions() {
-        if (isWatching()
-                && otherSuspicions() >= state.membership.size().oneCorrect()
-                && (!state.leads() || state.membership.voters().stream().anyMatch(this::insists))) {
+        if (!isWatching()) {
+            return;
+        }
+        long installed = state.regencies.installed();
+        long echoed = wantedByOthers(state.membership.size().oneCorrect());
+        if (isCarrying() || echoed > installed + 1) {
             suspect();
+        } else if (echoed > installed
+                && (!state.leads() || state.membership.voters().stream().anyMatch(this::insists))) {
+            if (!term.hasEnded()) {
+                blame();
+            }
+            suspect();
+        }
+    }
+
+    private boolean isCarrying() {
+        return state.regencies.carried() > state.regencies.installed();
+    }
+
+    /** The turn of a replica whose link was closed before it began is passed over. That is no leader change to report. */
+    private void blame() {
+        boolean isAbsent = state.regencies.installed() > 0
+                && !state.regencies.isSynced()
+                && peer(state.regencies.leader()).isUnlinked;
+        if (!isAbsent && !state.regencies.isPassingOver()) {
+            term.blame();
         }
     }
 
@@ -142,8 +181,12 @@ final class FailureDetector {
                         .isPresent();
     }
 
-    /** On a late leader, a closed link to it, or unanswered PINGs: suspect it. */
+    /** On a late leader, a closed link to it, unanswered PINGs, or a term that is overdue: suspect it. */
     void tick(boolean isLate) {
+        if (isCarrying() && state.nowMicros >= timeout.startByMicros()) {
+            state.regencies.forgetCarried();
+            term.onRegency();
+        }
         isLeaderLate = isWatching() ? isLate : isLeaderLate;
         long sinceMicros = waitingSinceMicros(state.waitingSinceMicros());
         long pingAtMicros = pingAtMicros(sinceMicros);
@@ -151,6 +194,9 @@ final class FailureDetector {
             ping(state.nowMicros - pingAtMicros);
         }
         if (isLate || state.nowMicros >= hintAtMicros(sinceMicros)) {
+            blame();
+            suspect();
+        } else if (state.nowMicros >= overdueAtMicros(sinceMicros)) {
             suspect();
         } else {
             countSuspicions();
@@ -160,32 +206,50 @@ final class FailureDetector {
     /** @param lateAtMicros when the leader timeout ends */
     long nextWakeMicros(OptionalLong waiting, long lateAtMicros) {
         long sinceMicros = waitingSinceMicros(waiting);
-        long suspectMicros = Math.max(repeatMicros, Math.min(lateAtMicros, hintAtMicros(sinceMicros)));
-        return Math.min(suspectMicros, pingAtMicros(sinceMicros));
+        long faultMicros = Math.min(lateAtMicros, hintAtMicros(sinceMicros));
+        long turnMicros = isWatching() && isCarrying() ? state.nowMicros : overdueAtMicros(sinceMicros);
+        return Math.min(Math.max(repeatMicros, Math.min(faultMicros, turnMicros)), pingAtMicros(sinceMicros));
     }
 
-    /** Sends SUSPECT once a status period. On Q suspicions with its own: ask for the next regency. */
+    private long overdueAtMicros(long sinceMicros) {
+        return isWatching() ? term.overdueAtMicros(sinceMicros) : NEVER;
+    }
+
+    /**
+     * Sends SUSPECT once a status period, for all regencies before the one that this replica wants. That is the next one, the
+     * carried one, or one that f+1 others want, whichever is highest. If Q want it, this replica included: send STOP for it.
+     */
     private void suspect() {
+        long own = Math.max(state.regencies.installed() + 1, state.regencies.carried());
+        long wanted = Math.max(own, wantedByOthers(state.membership.size().oneCorrect()));
         if (state.nowMicros >= repeatMicros) {
             repeatMicros = state.nowMicros + state.settings.statusMicros();
-            state.broadcast(new Message.Suspect(state.membership.id(), state.regencies.installed()));
+            state.broadcast(new Message.Suspect(state.membership.id(), wanted - 1));
         }
-        if (otherSuspicions() + 1 >= state.quorum()) {
-            leaderChange.suspectLeader();
+        if (wantedByOthers(state.quorum() - 1) >= wanted) {
+            leaderChange.sendStop(wanted);
         } else {
             leaderChange.confirmRegency();
         }
     }
 
-    /** A STOP for a later regency is a suspicion that never expires. */
-    private int otherSuspicions() {
-        int count = 0;
-        for (int seat : state.membership.voters()) {
-            boolean suspects = state.regencies.hasLeft(seat)
-                    || peer(seat).suspicion.filter(this::counts).isPresent();
-            count += suspects && seat != state.me && state.membership.isLinkedVoter(seat) ? 1 : 0;
+    /** The highest regency that this many other voters want, or go beyond. A STOP is a suspicion that never expires. */
+    private long wantedByOthers(int count) {
+        List<Integer> voters = state.membership.voters();
+        long[] wanted = new long[voters.size()];
+        for (int i = 0; i < wanted.length; i++) {
+            int seat = voters.get(i);
+            if (seat != state.me && state.membership.isLinkedVoter(seat)) {
+                long suspected = peer(seat)
+                        .suspicion
+                        .filter(this::counts)
+                        .map(known -> known.message().regency())
+                        .orElse(-1L);
+                wanted[i] = Math.max(state.regencies.askedFor(seat), LongMath.saturatedAdd(suspected, 1));
+            }
         }
-        return count;
+        Arrays.sort(wanted);
+        return count == 0 ? Long.MAX_VALUE : wanted[wanted.length - count];
     }
 
     /** A suspicion expires after a leader timeout, but not before the group has made progress. */
@@ -252,8 +316,9 @@ final class FailureDetector {
     }
 
     private int doublings(Peer peer) {
-        long halvings =
-                (state.nowMicros - peer.doubledMicros) / TIMEOUTS_PER_HALVING / state.settings.leaderTimeoutMicros();
+        long timeoutMicros = state.settings.leaderTimeoutMicros();
+        long roundMicros = state.membership.size().n() * Math.max(state.settings.termMicros(), timeoutMicros);
+        long halvings = (state.nowMicros - peer.doubledMicros) / (TIMEOUTS_PER_HALVING * timeoutMicros + roundMicros);
         return (int) Math.max(0, peer.doublings - Math.max(0, halvings));
     }
 

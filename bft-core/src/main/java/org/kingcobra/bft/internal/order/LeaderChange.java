@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.kingcobra.bft.internal.order.Message.SignedStopData;
 import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 import org.kingcobra.bft.model.Digest;
@@ -15,15 +16,25 @@ import org.kingcobra.bft.model.Digest;
 final class LeaderChange {
     private final OrderState state;
     private final LeaderTimeout timeout;
+    private final LeaderTerm term;
 
-    LeaderChange(OrderState state, LeaderTimeout timeout) {
+    LeaderChange(OrderState state, LeaderTimeout timeout, LeaderTerm term) {
+        this.term = term;
         this.state = state;
         this.timeout = timeout;
     }
 
-    /** On Q suspicions, an invalid proposal or a handover: ask for the next regency. */
+    /** On a hand-over or a vacant seat: ask for the next regency. The leader of a regency that is passed over has no say. */
     void suspectLeader() {
-        sendStop(state.regencies.installed() + 1);
+        if (!state.regencies.isPassingOver()) {
+            sendStop(state.regencies.installed() + 1);
+        }
+    }
+
+    /** On an invalid proposal, or proof against the leader: ask for the next regency. */
+    void replaceLeader() {
+        term.blame();
+        suspectLeader();
     }
 
     /** Asks for the installed regency, if a SYNC alone has led here. Peers without that SYNC may lack just this STOP. */
@@ -35,12 +46,12 @@ final class LeaderChange {
     void accuse(Evidence evidence) {
         state.report(evidence);
         if (evidence.accused() == state.regencies.leader()) {
-            suspectLeader();
+            replaceLeader();
         }
     }
 
     /** STOP promises to vote in no lower regency. The log holds the promise before it is sent (rule 10). */
-    private void sendStop(long regency) {
+    void sendStop(long regency) {
         if (regency <= state.regencies.stopped() || !state.takesPart()) {
             return;
         }
@@ -133,8 +144,8 @@ final class LeaderChange {
             return;
         }
         regencies.heard(data.replica()); // A body may hold a thousand signatures, so each sender has one try.
-        Optional<StopDataBody> body =
-                read(data).filter(read -> read.provesBeyond(regencies.executedByOthers(), state.membership));
+        Optional<StopDataBody> body = read(data, this::isContained)
+                .filter(read -> read.provesBeyond(regencies.executedByOthers(), state.membership));
         if (state.require(body.isPresent(), Refusal.INVALID_PROOF)) {
             regencies.addStopData(data, body.orElseThrow().executedSequence());
             List<SignedStopData> proofs = regencies.stopData();
@@ -154,16 +165,33 @@ final class LeaderChange {
     }
 
     /** The body, if it proves how far its sender has executed. Certificates after that are not verified yet. */
-    private Optional<StopDataBody> read(SignedStopData data) {
+    private Optional<StopDataBody> read(SignedStopData data, Predicate<Certificate> isKnown) {
         return MessageCodec.decodeStopData(data.body())
-                .filter(body -> body.provesPast(state.membership, state.settings, this::isKnown));
+                .filter(body -> body.provesPast(state.membership, state.settings, isKnown));
     }
 
-    /** Most certificates of a STOPDATA equal this replica's own, signatures included. Verifying them would prolong the pause. */
-    private boolean isKnown(Certificate certificate) {
-        Optional<Certificate> shown = Optional.of(certificate);
-        return shown.equals(state.instances.stable())
-                || shown.equals(state.instances.find(certificate.sequence()).flatMap(Instance::decision));
+    /** This replica's own certificate of the same statement. */
+    private Optional<Certificate> own(Certificate shown) {
+        Optional<Certificate> own = shown.kind() == SignedKind.CHECKPOINT
+                ? state.instances.stable().filter(stable -> stable.sequence() <= state.instances.executed())
+                : state.instances.find(shown.sequence()).flatMap(Instance::decision);
+        return own.filter(known -> known.slot().equals(shown.slot())
+                && known.digest().equals(shown.digest())
+                && state.membership.numbered(shown.slot().membership()).mayHaveMade(shown));
+    }
+
+    /** A SYNC need not prove what this replica has a certificate of itself. Verifying it would prolong the pause. */
+    private boolean isKnown(Certificate shown) {
+        return own(shown).isPresent();
+    }
+
+    /** A leader passes STOPDATAs on to replicas that may know less. So it spares only certificates that contain its own. */
+    private boolean isContained(Certificate shown) {
+        return own(shown)
+                .filter(known -> shown.signatures()
+                        .entrySet()
+                        .containsAll(known.signatures().entrySet()))
+                .isPresent();
     }
 
     private void sendSync(List<SignedStopData> proofs) {
@@ -219,7 +247,7 @@ final class LeaderChange {
 
     private List<StopDataBody> validBodies(List<SignedStopData> proofs) {
         List<StopDataBody> bodies = new ArrayList<>();
-        proofs.forEach(proof -> read(proof).ifPresent(bodies::add));
+        proofs.forEach(proof -> read(proof, this::isKnown).ifPresent(bodies::add));
         long executed = SyncChoice.executedBy(bodies);
         bodies.removeIf(body -> !body.provesBeyond(executed, state.membership));
         return bodies;

@@ -170,9 +170,19 @@ public final class Membership {
         return size;
     }
 
-    /** The seat that leads. The voters that are not skipped take turns, by membership count plus regency (rules 17 and 21). */
+    /** The seat that leads. The voters that are not skipped take turns, in the order of their seats (rules 21 and 22). */
     public int leader(long regency) {
-        return leaders.get(Math.floorMod(countOf(id) + regency, leaders.size()));
+        return leaders.get(Math.floorMod(regency, leaders.size()));
+    }
+
+    /**
+     * The regency here that continues one of an earlier membership. It has the same leader, or else the next eligible voter.
+     * The number of completed rounds is kept, so a later regency never maps to an earlier one.
+     */
+    long continuing(Membership earlier, long regency) {
+        int leader = earlier.leader(regency);
+        long before = leaders.stream().filter(seat -> seat < leader).count();
+        return regency / earlier.leaders.size() * leaders.size() + before;
     }
 
     public Slot slot(long regency, long sequence) {

@@ -16,6 +16,7 @@ import static com.google.common.base.Preconditions.checkArgument;
  * @param shortcuts what saves signature checks and bytes while all goes well
  * @param pingTimeoutMicros how long a leader may leave a PING unanswered (docs/failover.md)
  * @param deferralBytesMax D: no checkpoint is deferred once the log has grown by so many bytes since the last one
+ * @param termMicros how long a leader serves before it hands over, or the current leader timeout if that is longer (rule 22)
  */
 public record OrderSettings(
         int window,
@@ -28,11 +29,13 @@ public record OrderSettings(
         long idleStatusMicros,
         Shortcuts shortcuts,
         long pingTimeoutMicros,
-        long deferralBytesMax) {
+        long deferralBytesMax,
+        long termMicros) {
     /** The log's bytes for a batch besides its envelopes: votes, certificates and chain heads, rounded up. */
     public static final int BATCH_OVERHEAD_BYTES = 2 << 10;
 
     private static final int PING_TIMEOUTS_PER_LEADER_TIMEOUT = 12;
+    private static final int LEADER_TIMEOUTS_PER_TERM = 5;
 
     /** Groups, simulations and tests all derive their settings from these. */
     public static final OrderSettings DEFAULT = new OrderSettings(
@@ -46,7 +49,8 @@ public record OrderSettings(
             1_000_000,
             Shortcuts.USUAL,
             usualPingTimeoutMicros(500_000),
-            16 << 20);
+            16 << 20,
+            LEADER_TIMEOUTS_PER_TERM * 500_000);
 
     /**
      * Savings in the normal case (docs/PROTOCOL.md, section 2). Replicas of one group may differ in them.
@@ -82,6 +86,7 @@ public record OrderSettings(
         checkArgument(
                 leaderTimeoutMicros >= 1, "expected a leader timeout of at least 1 us, got %s", leaderTimeoutMicros);
         checkArgument(pingTimeoutMicros >= 1, "expected a ping timeout of at least 1 us, got %s", pingTimeoutMicros);
+        checkArgument(termMicros >= 1, "expected a term of at least 1 us, got %s", termMicros);
         checkArgument(deferralBytesMax >= 0, "expected a deferral of at least 0 bytes, got %s", deferralBytesMax);
         checkArgument(statusMicros >= 1, "expected a status period of at least 1 us, got %s", statusMicros);
         checkArgument(
@@ -94,6 +99,11 @@ public record OrderSettings(
     /** A silent leader is left after about a tenth of the leader timeout. */
     public static long usualPingTimeoutMicros(long leaderTimeoutMicros) {
         return Math.max(1, leaderTimeoutMicros / PING_TIMEOUTS_PER_LEADER_TIMEOUT);
+    }
+
+    /** The term that {@link #withTimersMicros} sets. */
+    public static long usualTermMicros(long leaderTimeoutMicros) {
+        return LEADER_TIMEOUTS_PER_TERM * leaderTimeoutMicros;
     }
 
     /** With another window W and checkpoint interval K. */
@@ -109,7 +119,8 @@ public record OrderSettings(
                 idleStatusMicros,
                 shortcuts,
                 pingTimeoutMicros,
-                deferralBytesMax);
+                deferralBytesMax,
+                termMicros);
     }
 
     public OrderSettings withBatchesUpTo(int envelopes, int bytes) {
@@ -124,7 +135,8 @@ public record OrderSettings(
                 idleStatusMicros,
                 shortcuts,
                 pingTimeoutMicros,
-                deferralBytesMax);
+                deferralBytesMax,
+                termMicros);
     }
 
     public OrderSettings withPendingEnvelopesMax(int envelopes) {
@@ -139,10 +151,11 @@ public record OrderSettings(
                 idleStatusMicros,
                 shortcuts,
                 pingTimeoutMicros,
-                deferralBytesMax);
+                deferralBytesMax,
+                termMicros);
     }
 
-    /** With another leader timeout and other status periods. The ping timeout follows the leader timeout. */
+    /** With another leader timeout and other status periods. The ping timeout and the term follow the leader timeout. */
     public OrderSettings withTimersMicros(long leaderTimeout, long status, long idleStatus) {
         return new OrderSettings(
                 window,
@@ -155,7 +168,8 @@ public record OrderSettings(
                 idleStatus,
                 shortcuts,
                 usualPingTimeoutMicros(leaderTimeout),
-                deferralBytesMax);
+                deferralBytesMax,
+                usualTermMicros(leaderTimeout));
     }
 
     public OrderSettings withPingTimeoutMicros(long micros) {
@@ -170,7 +184,24 @@ public record OrderSettings(
                 idleStatusMicros,
                 shortcuts,
                 micros,
-                deferralBytesMax);
+                deferralBytesMax,
+                termMicros);
+    }
+
+    public OrderSettings withTermMicros(long micros) {
+        return new OrderSettings(
+                window,
+                checkpointInterval,
+                batchEnvelopesMax,
+                batchBytesMax,
+                pendingEnvelopesMax,
+                leaderTimeoutMicros,
+                statusMicros,
+                idleStatusMicros,
+                shortcuts,
+                pingTimeoutMicros,
+                deferralBytesMax,
+                micros);
     }
 
     public OrderSettings with(Shortcuts other) {
@@ -185,7 +216,8 @@ public record OrderSettings(
                 idleStatusMicros,
                 other,
                 pingTimeoutMicros,
-                deferralBytesMax);
+                deferralBytesMax,
+                termMicros);
     }
 
     public OrderSettings withWindow(int instances) {
@@ -200,7 +232,8 @@ public record OrderSettings(
                 idleStatusMicros,
                 shortcuts,
                 pingTimeoutMicros,
-                deferralBytesMax);
+                deferralBytesMax,
+                termMicros);
     }
 
     public OrderSettings withDeferralBytesMax(long bytes) {
@@ -215,7 +248,8 @@ public record OrderSettings(
                 idleStatusMicros,
                 shortcuts,
                 pingTimeoutMicros,
-                bytes);
+                bytes,
+                termMicros);
     }
 
     /** Whether the sequence is a multiple of K. A checkpoint there is either taken or deferred. */

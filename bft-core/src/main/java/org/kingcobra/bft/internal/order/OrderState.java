@@ -240,7 +240,7 @@ final class OrderState {
         if (isOther) {
             membership = membership.of(current);
             configure();
-            regencies = new Regencies(membership, past);
+            regencies = regencies.continuedIn(membership);
             instances.startOver(current.membership());
             firstSequences.put(current.firstSequence(), current.membership());
             pool.startOver();

@@ -19,6 +19,7 @@ import org.kingcobra.bft.model.Identity;
 public final class OrderingReplica {
     private final OrderState state;
     private final LeaderTimeout timeout;
+    private final LeaderTerm term;
     private final Timers timers;
     final Admitting admitting;
     final LeaderChange leaderChange;
@@ -37,17 +38,21 @@ public final class OrderingReplica {
 
     private boolean wasSynced;
 
+    /** A planned stop has begun, so this replica passes on each turn that it gets. */
+    private boolean isStopping;
+
     /** A replica with what it brings along. */
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         state = new OrderState(replica, settings, validation, incarnation);
         timeout = new LeaderTimeout(settings);
         admitting = new Admitting(state);
-        leaderChange = new LeaderChange(state, timeout);
+        term = new LeaderTerm(state, timeout);
+        leaderChange = new LeaderChange(state, timeout, term);
         voting = new Voting(state, leaderChange);
-        proposing = new Proposing(state, voting, leaderChange);
+        proposing = new Proposing(state, voting, leaderChange, term);
         checkpoints = new Checkpoints(state, timeout);
         fetching = new Fetching(state, leaderChange, checkpoints);
-        detector = new FailureDetector(state, timeout, leaderChange);
+        detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
         timers = new Timers(state, timeout, fetching, detector);
     }
@@ -71,13 +76,21 @@ public final class OrderingReplica {
         followed = Optional.of(regency());
         wasSynced = state.regencies.isSynced();
         Optional<Refusal> ofThisStep = state.refusal;
+        term.onRegency();
         detector.onRegency();
         timers.forwarding.onRegency();
         early.take().forEach(eventHandlers::received);
         if (wasSynced) {
             fetching.onRegencyStarted();
         }
+        stepDownIfStopping();
         state.refusal = ofThisStep;
+    }
+
+    private void stepDownIfStopping() {
+        if (isStopping && !hasHandedOver() && state.leads()) {
+            leaderChange.suspectLeader();
+        }
     }
 
     /** A client brings an envelope. Nothing follows from that but an answer, until the leader's turn comes. */
@@ -128,8 +141,9 @@ public final class OrderingReplica {
     }
 
     private void executed(Event.Executed done) {
+        term.onExecuted(state.waitingSinceMicros());
         state.instances.execute(done.sequence());
-        detector.onProgress();
+        detector.onExecuted();
         state.instances.find(done.sequence()).flatMap(Instance::decidedBatch).ifPresent(batch -> {
             admitting.onExecuted(batch, done.waitingOn());
             timers.forwarding.onExecuted(batch);
@@ -171,6 +185,21 @@ public final class OrderingReplica {
     /** The regency that is installed, as slot 0 of it. */
     public Slot regency() {
         return state.slot(0);
+    }
+
+    /** The id of the replica that leads now, or is about to, as far as this one knows. */
+    public int leader() {
+        return state.membership.leader(state.regencies.current());
+    }
+
+    /** How many terms have ended in this run without a suspicion of a fault: on time, or by a planned stop. */
+    public long completedTerms() {
+        return term.completed();
+    }
+
+    /** How many leaders were left in this run because this replica suspected them of a fault. */
+    public long replacedLeaders() {
+        return term.replaced();
     }
 
     /** Whether it takes part and would keep a proposal for the sequence by the leader of its regency, having none. */
@@ -278,7 +307,9 @@ public final class OrderingReplica {
 
     /** Whether the group goes on without this replica as well as it can: another one leads, or none could. */
     public boolean hasHandedOver() {
-        return state.membership.size().f() == 0 || !state.takesPart() || (!state.leads() && state.regencies.isSynced());
+        return state.membership.size().f() == 0
+                || !state.takesPart()
+                || (leader() != state.me && state.regencies.isSynced() && !state.regencies.isPassingOver());
     }
 
     /** The size of the replicated state. It limits the decisions that are retained for lagging peers. */
@@ -344,9 +375,8 @@ public final class OrderingReplica {
 
         @Override
         public void handOver(Event.HandOver event) {
-            if (!hasHandedOver() && state.leads()) {
-                leaderChange.suspectLeader();
-            }
+            isStopping = true;
+            stepDownIfStopping();
         }
 
         @Override

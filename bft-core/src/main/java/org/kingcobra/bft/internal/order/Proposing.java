@@ -14,9 +14,11 @@ final class Proposing {
     private final OrderState state;
     private final Voting voting;
     private final LeaderChange leaderChange;
+    private final LeaderTerm term;
     private Slot lastProposed;
 
-    Proposing(OrderState state, Voting voting, LeaderChange leaderChange) {
+    Proposing(OrderState state, Voting voting, LeaderChange leaderChange, LeaderTerm term) {
+        this.term = term;
         this.state = state;
         this.voting = voting;
         this.leaderChange = leaderChange;
@@ -34,12 +36,23 @@ final class Proposing {
         if (!state.leads() || !state.regencies.isActive() || !state.regencies.mayLead()) {
             return;
         }
+        if (term.isOver()) {
+            handOver();
+            return;
+        }
         for (long sequence = nextFree(); state.isInWindow(sequence) && isDue(sequence); sequence = nextFree()) {
             Batch batch = state.pool.take(state.validation);
             if (batch.isEmpty() && !mustBeFilled(sequence)) {
                 return;
             }
             propose(sequence, batch);
+        }
+    }
+
+    /** At the end of its term, once its proposals are executed: send STOP. The next leader then has nothing to repeat (rule 22). */
+    private void handOver() {
+        if (state.instances.executed() >= Math.max(lastProposed.sequence(), state.regencies.lastChosen())) {
+            leaderChange.suspectLeader();
         }
     }
 

@@ -22,6 +22,7 @@ final class Regencies {
     private final PastVotes past;
     private long executedByOthers;
     private long installed;
+    private long carried;
     private long lastChosen;
     private Optional<Vote> ownStop;
     private boolean synced;
@@ -38,6 +39,35 @@ final class Regencies {
         this.synced = installed == 0;
         this.ownStop = past.stop(membership.id());
         ownStop.ifPresent(this::addStop);
+    }
+
+    /** The regencies of the next membership. They continue where these have got to, unless the log knows better (rule 22). */
+    Regencies continuedIn(Membership next) {
+        Regencies continued = new Regencies(next, past);
+        if (next.id() > membership.id() && continued.installed == 0) {
+            continued.carried = next.continuing(membership, Math.max(current(), stopped()));
+        }
+        return continued;
+    }
+
+    /** The regency that this replica has carried over from the last membership; 0 for none. */
+    long carried() {
+        return carried;
+    }
+
+    /** The others have not followed within a leader timeout. */
+    void forgetCarried() {
+        carried = 0;
+    }
+
+    /** Whether it passes over regency 0 of a new membership, because the turn belongs to a later regency. */
+    boolean isPassingOver() {
+        return installed == 0 && carried > 0;
+    }
+
+    /** The regency whose turn it is. */
+    long current() {
+        return installed == 0 ? carried : installed;
     }
 
     long installed() {
@@ -63,7 +93,7 @@ final class Regencies {
 
     /** Whether this replica votes: its regency has started and it has not asked for a later one. */
     boolean isActive() {
-        return synced && stopped() <= installed;
+        return synced && stopped() <= installed && !isPassingOver();
     }
 
     /**
@@ -100,8 +130,13 @@ final class Regencies {
 
     /** Whether the replica has asked for a later regency than the installed one. */
     boolean hasLeft(int replica) {
+        return askedFor(replica) > installed;
+    }
+
+    /** The highest regency that the replica has sent STOP for; 0 for none. */
+    long askedFor(int replica) {
         Vote stop = stops.get(replica);
-        return stop != null && stop.slot().regency() > installed;
+        return stop == null ? 0 : stop.slot().regency();
     }
 
     void stop(Vote own) {

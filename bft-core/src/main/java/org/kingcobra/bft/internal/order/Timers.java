@@ -95,6 +95,9 @@ final class Timers {
         /** When the regency began, or the timeout was last halved. */
         private long sinceMicros;
 
+        /** When the timeout was last doubled or halved. */
+        private long changedMicros;
+
         private long toldMicros;
 
         LeaderTimeout(OrderSettings settings) {
@@ -106,20 +109,22 @@ final class Timers {
             sinceMicros = nowMicros;
         }
 
-        void backOff() {
+        void backOff(long nowMicros) {
+            changedMicros = nowMicros;
             doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
         }
 
         /**
-         * On a stable or deferred checkpoint, if no request has waited since before the regency or the last halving: halve the timeout.
+         * On a stable or deferred checkpoint or the end of a term, if no request has waited since before the regency or the last halving: halve the timeout.
          * Without that condition a faulty leader could keep it too short for its successors.
          */
         void recover(OptionalLong waitingSinceMicros, long nowMicros) {
             long oldestMicros = waitingSinceMicros.orElse(Long.MAX_VALUE);
             boolean willLessDo = nowMicros - oldestMicros < timeoutMicros() / 2
-                    || nowMicros - sinceMicros >= TIMEOUTS_BEFORE_A_TRY * timeoutMicros();
+                    || nowMicros - changedMicros >= TIMEOUTS_BEFORE_A_TRY * timeoutMicros();
             if (doublings > 0 && oldestMicros > sinceMicros && willLessDo) {
                 doublings--;
+                changedMicros = nowMicros;
                 sinceMicros = nowMicros;
             }
         }

@@ -83,7 +83,7 @@ final class Voting {
             leaderChange.accuse(new Evidence.ForgedEnvelope(proposed, batch, state.validation.forgedEnvelope(batch)));
         }
         if (verdict != Validation.Verdict.VALID) {
-            leaderChange.suspectLeader(); // and votes no more in this regency
+            leaderChange.replaceLeader(); // and votes no more in this regency
         }
         return verdict == Validation.Verdict.VALID;
     }

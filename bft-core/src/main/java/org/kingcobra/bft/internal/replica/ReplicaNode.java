@@ -314,6 +314,11 @@ public final class ReplicaNode {
         return stage.announcing().isRecorded() && host().hasServices();
     }
 
+    /** The id of the replica that leads now, or is about to, as far as this one knows. */
+    public int leader() {
+        return order.leader();
+    }
+
     /** The regency that it is in, as slot 0 of it. */
     public Slot regency() {
         return order.regency();

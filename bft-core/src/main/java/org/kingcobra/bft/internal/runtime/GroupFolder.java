@@ -166,7 +166,8 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
                 rules.batchEnvelopesMax(),
                 rules.envelopeBytesMax(),
                 settings.formatVersion(),
-                settings.confirmedEpochMicros());
+                settings.confirmedEpochMicros(),
+                settings.leaderTermMillis());
         if (!first.equals(settings)) {
             throw new GroupStartException(
                     "expected the limits of the group's first start, " + first + ", got " + settings);

@@ -332,7 +332,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     private ByteString complete(LinkReport.Builder report, ReplicaNode node, ClientId asker) {
         ReplicaHost host = node.host();
         node.order().ifPresent(order -> {
-            report.setLeader(order.membership().leader(order.regency().regency()));
+            report.setLeader(order.leader());
             order.readMark()
                     .filter(mark ->
                             owner.isCleared() && host.agreedTimeMicros() > 0 && mark.executed() == host.sequence())

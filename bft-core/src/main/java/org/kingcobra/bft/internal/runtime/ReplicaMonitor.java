@@ -63,6 +63,8 @@ final class ReplicaMonitor implements ReplicaMetrics {
     private volatile long readingMicros;
     private volatile boolean isClockWithheld;
     private int leader = -1;
+    private long replacedLeaders;
+    private long completedTerms;
     private volatile boolean isStopped;
     private volatile boolean isOutnumbered;
     private final ChainHead[] heads =
@@ -130,6 +132,8 @@ final class ReplicaMonitor implements ReplicaMetrics {
     void starting() {
         health = Health.STARTING;
         isStopped = false;
+        replacedLeaders = 0;
+        completedTerms = 0;
         forgetHeads();
         sampledMicros = NEVER;
         for (SeatProgress progress : seats.values()) {
@@ -310,8 +314,9 @@ final class ReplicaMonitor implements ReplicaMetrics {
         }
     }
 
-    /** After each turn of the loop. It looks at the node ten times a second at most. */
+    /** After each turn of the loop. It follows the leader each time, and the rest ten times a second at most. */
     void turned(ReplicaNode node, long nowMicros) {
+        node.order().ifPresent(this::followLeader);
         if (nowMicros - sampledMicros < SAMPLE_MICROS) {
             return;
         }
@@ -326,16 +331,29 @@ final class ReplicaMonitor implements ReplicaMetrics {
             health = Health.DISK_FULL;
             return;
         }
-        int current = order.membership().leader(order.regency().regency());
-        add(Count.LEADER_CHANGES, leader >= 0 && current != leader ? 1 : 0);
-        leader = current;
-        set(Level.LEADER, leader);
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
         Health complete = node.hasArchive() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
         follow(node.host().faultRecord());
         sample(order.membership().voters(), node.host().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
+    }
+
+    /** A term's end is routine, so only a replaced leader is logged. */
+    private void followLeader(OrderingReplica order) {
+        if (order.replacedLeaders() > replacedLeaders) {
+            LOG.info("replica {} has replaced its leader {}, which it suspected of a fault", seat, leader);
+            add(Count.LEADER_CHANGES, order.replacedLeaders() - replacedLeaders);
+            replacedLeaders = order.replacedLeaders();
+        }
+        if (order.completedTerms() > completedTerms) {
+            add(Count.COMPLETED_TERMS, order.completedTerms() - completedTerms);
+            completedTerms = order.completedTerms();
+        }
+        if (order.leader() != leader) {
+            leader = order.leader();
+            set(Level.LEADER, leader);
+        }
     }
 
     /** Logs each conviction and each new advice once. */

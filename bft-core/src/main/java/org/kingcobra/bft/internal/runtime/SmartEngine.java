@@ -58,7 +58,8 @@ final class SmartEngine implements OrderingEngine {
                 .withTimersMicros(
                         TimeUnit.MILLISECONDS.toMicros(settings.leaderTimeoutMillis()),
                         usual.statusMicros(),
-                        usual.idleStatusMicros());
+                        usual.idleStatusMicros())
+                .withTermMicros(TimeUnit.MILLISECONDS.toMicros(settings.leaderTermMillis()));
     }
 
     /** The same rules as a {@code group.yaml} or a backup holds them. */

@@ -77,7 +77,10 @@ final class SmartReplica extends ReplicaShell {
             GroupConfig.Rules fixed = config.rules();
             HostRules rules = GroupRecord.hostRules(fixed);
             EngineSettings settings = new EngineSettings(
-                    options.settings().leaderTimeoutMillis(), fixed.batchEnvelopesMax(), fixed.envelopeBytesMax());
+                            options.settings().leaderTimeoutMillis(),
+                            fixed.batchEnvelopesMax(),
+                            fixed.envelopeBytesMax())
+                    .withLeaderTermMillis(options.settings().leaderTermMillis());
             Optional<GroupOptions.Folder> own = Optional.of(new GroupOptions.Folder(data, options.durability()));
             return new Setup(
                     GroupRecord.of(config),

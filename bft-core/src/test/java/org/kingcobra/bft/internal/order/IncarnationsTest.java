@@ -153,7 +153,7 @@ class IncarnationsTest {
         leader.executes(2);
         assertEquals(Optional.of(new ReadMark(1, 2, 2)), leader.replica.readMark());
         assertTrue(leader.replica.takesPart());
-        assertEquals(List.of(), said(leader.submit("a")), "another leads");
+        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), said(leader.submit("a")), "its term goes on");
     }
 
     @Test
@@ -295,11 +295,11 @@ class IncarnationsTest {
     @Test
     void aRestoredStateBringsItsMembership() {
         Roster next = GENESIS.replaced(3, NONCE, 3);
-        Scene scene = Scene.of(1);
+        Scene scene = Scene.of(0);
         scene.happens(new Event.Restored(Scene.checkpoint(4, STATE), next, Optional.empty()));
         assertEquals(Optional.of(new ReadMark(1, 4, 4)), scene.replica.readMark());
         Slot slot = new Slot(1, 0, 5);
-        Message.Propose proposal = new Message.Propose(vote(1, SignedKind.PROPOSE, slot, ONE.digest()), ONE);
+        Message.Propose proposal = new Message.Propose(vote(0, SignedKind.PROPOSE, slot, ONE.digest()), ONE);
         assertEquals(List.of("PROPOSE 0.5", "WRITE 0.5"), said(scene.submit("a")));
         assertEquals(List.of("STOP 1.0"), said(scene.hear(2, proposal))); // somebody has its key
     }
@@ -307,10 +307,10 @@ class IncarnationsTest {
     /** As after a restart (rule 10), although it was elsewhere when this run began. */
     @Test
     void whoComesByAStateIntoARegencyThatItLedBeforeStepsDownAtOnce() {
-        Scene scene = Scene.of(1, remembering(new LogRecord.Led(new Slot(1, 0, 0))));
+        Scene scene = Scene.of(1, remembering(new LogRecord.Led(new Slot(1, 1, 0))));
         assertEquals(List.of(), said(scene.tickAt(1)), "another leads here");
         Event given = new Event.Restored(Scene.checkpoint(4, STATE), GENESIS.replaced(3, NONCE, 3), Optional.empty());
-        assertEquals(List.of("Status", "STOP 1.0"), said(scene.happens(given)));
+        assertEquals(List.of("Status", "STOP 2.0"), said(scene.happens(given)));
     }
 
     @Test

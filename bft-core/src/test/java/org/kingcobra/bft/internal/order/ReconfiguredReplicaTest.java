@@ -97,6 +97,7 @@ class ReconfiguredReplicaTest {
         scene.happens(new Event.Executed(
                 1, Optional.of(new Roster(ID, 3, Collections.nCopies(4, Digest.ZERO), 3, List.of())), List.of()));
         scene.goesTo(2, Digest.ZERO);
+        scene.hear(0, new Message.Propose(Scene.vote(0, SignedKind.PROPOSE, slot, empty), Batch.EMPTY));
         scene.hear(0, new Message.VoteMessage(Scene.vote(0, SignedKind.WRITE, slot, empty)));
         Vote invalid = Scene.MEMBERSHIP.sign(2, NEW, SignedKind.WRITE, slot, empty);
         assertEquals(List.of(), Scene.said(scene.hear(2, new Message.VoteMessage(invalid))));

@@ -124,7 +124,7 @@ class RegenciesAndPoolTest {
         timeout.recover(OptionalLong.empty(), 60);
         assertEquals(1_050, timeout.startByMicros());
         for (int i = 0; i < 20; i++) {
-            timeout.backOff();
+            timeout.backOff(0);
         }
         assertEquals(50 + 64_000, timeout.startByMicros());
         timeout.told(7);
@@ -136,8 +136,8 @@ class RegenciesAndPoolTest {
     void timeoutHalvesWhereHalfIsEnoughAndNothingWaitsOn() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
         timeout.startOver(50);
-        timeout.backOff();
-        timeout.backOff();
+        timeout.backOff(0);
+        timeout.backOff(0);
         timeout.recover(OptionalLong.of(50), 60);
         assertEquals(4_050, timeout.startByMicros(), "what this leader found waiting waits on");
         timeout.recover(OptionalLong.of(51), 2_051);
@@ -155,7 +155,7 @@ class RegenciesAndPoolTest {
     void timeoutThatIsUsedIsTriedWithLessNowAndThen() {
         LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
         timeout.startOver(50);
-        timeout.backOff();
+        timeout.backOff(50);
         timeout.recover(OptionalLong.of(14_000), 50 + 15_999);
         assertEquals(2_050, timeout.startByMicros());
         timeout.recover(OptionalLong.of(14_000), 50 + 16_000);
@@ -256,7 +256,7 @@ class RegenciesAndPoolTest {
                         .limit(5)
                         .map(MEMBERSHIP::leader)
                         .toList());
-        assertEquals(1, MEMBERSHIP.numbered(1).leader(0));
+        assertEquals(0, MEMBERSHIP.numbered(1).leader(0));
         assertSame(MEMBERSHIP, MEMBERSHIP.numbered(0));
     }
 

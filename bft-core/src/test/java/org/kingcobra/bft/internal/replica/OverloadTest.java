@@ -58,7 +58,10 @@ class OverloadTest {
             bench.pass(10_000);
         }
         for (int seat = 0; seat < 4; seat++) {
-            assertEquals(0, bench.seat(seat).node().regency().regency(), "of replica " + seat + ", " + outcomes);
+            assertEquals(
+                    0,
+                    bench.seat(seat).node().order().orElseThrow().replacedLeaders(),
+                    "of replica " + seat + ", " + outcomes);
         }
         assertTrue(outcomes.getOrDefault(Outcome.BUSY, 0) > 4 * wanted / 2, "said at once: " + outcomes);
         assertTrue(

@@ -1,0 +1,260 @@
+package org.kingcobra.bft.internal.order;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.Scene.ONE;
+import static org.kingcobra.bft.internal.order.Scene.TWO;
+import static org.kingcobra.bft.internal.order.Scene.batch;
+import static org.kingcobra.bft.internal.order.Scene.said;
+import static org.kingcobra.bft.internal.order.Scene.vote;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.order.Message.SignedStopData;
+import org.kingcobra.bft.model.Digest;
+
+/** Rule 22 at one replica. The leader timeout is 1,000 us, so a leader has 500 us to hand over. */
+class LeaderTermTest {
+    private static final long TERM = 3_000;
+    private static final OrderSettings SETTINGS =
+            Scene.SETTINGS.withWindow(2, 64).withTermMicros(TERM);
+    private static final Roster GENESIS = Roster.genesis(4);
+    private static final Roster REJOINED = GENESIS.replaced(0, TWO.digest(), 3);
+
+    private static Scene replica(int me) {
+        return new Scene(me, Incarnation.first(4), SETTINGS);
+    }
+
+    private static List<Effect> executeNext(Scene scene) {
+        long sequence = scene.replica.executed() + 1;
+        return execute(scene, batch("of " + sequence));
+    }
+
+    private static List<Effect> execute(Scene scene, Batch batch) {
+        long sequence = scene.replica.executed() + 1;
+        Slot slot = scene.replica.regency().at(sequence);
+        scene.hear(0, new Message.Decided(Scene.certificate(SignedKind.ACCEPT, slot, batch.digest(), 0, 1, 2), batch));
+        return scene.executes(sequence);
+    }
+
+    private static Message.Sync sync(Slot slot, StopDataBody body) {
+        ByteString bytes = MessageCodec.encode(body);
+        return Scene.sync(
+                slot,
+                IntStream.range(0, 3)
+                        .mapToObj(from ->
+                                new SignedStopData(vote(from, SignedKind.STOP_DATA, slot, Digest.of(bytes)), bytes))
+                        .toList());
+    }
+
+    private static void start(Scene scene, long membership, long regency) {
+        scene.hear(0, sync(new Slot(membership, regency, 0), Scene.knowsNothing()));
+    }
+
+    /** Executes a change at sequence 1, and the last batch of the old membership. */
+    private static List<Effect> changeTo(Scene scene, Roster next) {
+        scene.decides(1, ONE);
+        scene.happens(new Event.Executed(1, Optional.of(next), List.of()));
+        return execute(scene, Batch.EMPTY);
+    }
+
+    private static boolean suspects(List<Effect> effects) {
+        return said(effects).contains("Suspect");
+    }
+
+    @Test
+    void aLeaderHandsOverOnceItsOpenSequencesAreExecuted() {
+        Scene leader = replica(0);
+        executeNext(leader);
+        leader.now += TERM;
+        assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(leader.submit("a")));
+        assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), said(leader.submit("b")));
+        leader.submit("c");
+        assertEquals(List.of(), said(execute(leader, batch("a"))), "it proposes no more, and waits for sequence 3");
+        assertEquals(List.of("STOP 1.0"), said(execute(leader, batch("b"))));
+    }
+
+    @Test
+    void aLeaderServesItsWholeTerm() {
+        Scene leader = replica(0);
+        executeNext(leader);
+        leader.now += TERM - 1;
+        assertEquals(List.of(), said(executeNext(leader)));
+    }
+
+    @Test
+    void aTermLastsAtLeastTheLeaderTimeout() {
+        Scene leader = new Scene(0, Incarnation.first(4), SETTINGS.withTermMicros(10));
+        executeNext(leader);
+        leader.now += 999;
+        assertEquals(List.of(), said(executeNext(leader)));
+        leader.now++;
+        assertEquals(List.of("STOP 1.0"), said(executeNext(leader)));
+    }
+
+    @Test
+    void anIdleGroupStaysQuietAndItsLeaderServesTheNextRequest() {
+        for (int me : List.of(0, 2)) {
+            Scene scene = replica(me);
+            executeNext(scene);
+            assertEquals(
+                    List.of("Status"),
+                    said(scene.waitUntil(5 * TERM)).stream().distinct().toList());
+            scene.submit("a");
+            assertFalse(suspects(scene.waitUntil(5 * TERM + 499)));
+            assertFalse(suspects(execute(scene, batch("a"))));
+        }
+    }
+
+    @Test
+    void aFollowerEndsTheTermOfALeaderThatGoesOn() {
+        Scene follower = replica(3);
+        follower.now = 100;
+        start(follower, 0, 1);
+        follower.now = 100 + TERM;
+        assertFalse(suspects(executeNext(follower)));
+        follower.now += 499;
+        assertFalse(suspects(executeNext(follower)));
+        follower.now++;
+        assertTrue(suspects(executeNext(follower)));
+        assertTrue(said(follower.peersSuspect(0, 2)).contains("STOP 2.0"));
+    }
+
+    @Test
+    void aFollowerEndsTheTermOfALeaderThatStallsAndKeepsItsTimeout() {
+        Scene follower = replica(3);
+        executeNext(follower);
+        follower.now = TERM;
+        follower.submit("a");
+        assertFalse(suspects(follower.waitUntil(TERM + 500)));
+        assertTrue(suspects(follower.waitUntil(TERM + 501)));
+        follower.peersSuspect(1, 2);
+        follower.hear(1, Scene.stop(1, 1));
+        follower.hear(2, Scene.stop(2, 1));
+        assertEquals(List.of(1L, 0L), counts(follower));
+        assertFalse(suspects(follower.waitUntil(TERM + 1_500)));
+        assertTrue(suspects(follower.waitUntil(TERM + 1_501)), "the next leader has one timeout, and not two");
+    }
+
+    private static List<Long> counts(Scene scene) {
+        return List.of(scene.replica.completedTerms(), scene.replica.replacedLeaders());
+    }
+
+    @Test
+    void aFailedLeaderCountsAsReplacedAndItsLaterTurnsDoNotCount() {
+        Scene follower = replica(3);
+        executeNext(follower);
+        follower.happens(new Event.Unlinked(0));
+        follower.tickAt(2);
+        start(follower, 0, 1);
+        assertEquals(List.of(0L, 1L), counts(follower));
+        follower.hear(1, Scene.stop(1, 4));
+        follower.hear(2, Scene.stop(2, 4));
+        assertTrue(suspects(follower.tickAt(3)), "at once, since its link is closed");
+        start(follower, 0, 5);
+        assertEquals(List.of(1L, 1L), counts(follower));
+    }
+
+    @Test
+    void aRejoinKeepsTheLeaderAndTheClockOfItsTerm() {
+        Scene follower = replica(3);
+        start(follower, 0, 5);
+        follower.now += TERM - 10;
+        List<Effect> effects = changeTo(follower, REJOINED);
+        assertTrue(effects.contains(new Effect.Broadcast(new Message.Suspect(1, 4))), effects::toString);
+        assertEquals(1, follower.replica.leader());
+        follower.hear(1, new Message.Suspect(1, 4));
+        assertEquals(List.of("STOP 5.0"), said(follower.hear(2, new Message.Suspect(1, 4))));
+        start(follower, 1, 5);
+        assertEquals(List.of(0L, 0L), counts(follower));
+        follower.now += 10;
+        executeNext(follower);
+        follower.now += 500;
+        assertTrue(suspects(executeNext(follower)));
+    }
+
+    @Test
+    void theFirstVoterCannotUseTheRegencyThatIsPassedOver() {
+        Scene follower = replica(3);
+        start(follower, 0, 2);
+        changeTo(follower, REJOINED);
+        Message propose = new Message.Propose(vote(0, SignedKind.PROPOSE, new Slot(1, 0, 3), TWO.digest()), TWO);
+        assertEquals(List.of(), said(follower.hear(0, propose)));
+        Message stop = new Message.Stop(vote(0, SignedKind.STOP, new Slot(1, 1, 0), Digest.ZERO));
+        assertEquals(List.of(), said(follower.hear(0, stop)));
+    }
+
+    @Test
+    void aReplicaThatCarriesARegencyAloneVotesAgainAfterOneTimeout() {
+        Scene follower = replica(3);
+        start(follower, 0, 2);
+        changeTo(follower, REJOINED);
+        follower.hear(0, new Message.Propose(vote(0, SignedKind.PROPOSE, new Slot(1, 0, 3), TWO.digest()), TWO));
+        List<String> said = said(follower.waitUntil(1_200));
+        assertTrue(
+                said.contains("WRITE 0.3") && said.stream().noneMatch(words -> words.startsWith("STOP")),
+                said::toString);
+        assertEquals(0, follower.replica.leader());
+    }
+
+    @Test
+    void aReplicaWithoutACarriedRegencyFollowsTheHighestThatACorrectOneWants() {
+        Scene follower = replica(3);
+        assertEquals(List.of(), said(follower.hear(0, new Message.Suspect(0, Long.MAX_VALUE))));
+        assertEquals(List.of("Suspect", "STOP 6.0"), said(follower.hear(1, new Message.Suspect(0, 5))));
+    }
+
+    @Test
+    void aChangeOfTheEligibleVotersMovesTheLeadAtMostToTheNextOne() {
+        List<Membership> all = new ArrayList<>(List.of(MEMBERSHIP));
+        for (int skipped = 0; skipped < 4; skipped++) {
+            all.add(MEMBERSHIP.of(new Roster(1, 3, GENESIS.incarnations(), 0, List.of(skipped))));
+        }
+        for (Membership before : all) {
+            for (Membership after : all) {
+                List<Integer> eligible =
+                        IntStream.range(0, 4).mapToObj(after::leader).toList();
+                for (long regency = 0; regency < 13; regency++) {
+                    int leader = before.leader(regency);
+                    long continued = after.continuing(before, regency);
+                    assertEquals(eligible.contains(leader) ? leader : (leader + 1) % 4, after.leader(continued));
+                    assertTrue(after.continuing(before, regency + 1) >= continued);
+                }
+            }
+        }
+    }
+
+    @Test
+    void aFollowerVerifiesNoCertificateOfASyncThatItHasDecidedItself() {
+        Scene follower = replica(3);
+        execute(follower, ONE);
+        Certificate other = Scene.certificate(SignedKind.ACCEPT, 0, 1, ONE);
+        int before = follower.signatureChecks;
+        follower.hear(1, sync(new Slot(0, 1, 0), new StopDataBody(Optional.empty(), List.of(other), List.of())));
+        assertEquals(1, follower.replica.regency().regency());
+        assertEquals(1 + 3, follower.signatureChecks - before, "the SYNC and its STOPDATAs");
+    }
+
+    /** A lagging follower would refuse a SYNC with that STOPDATA. */
+    @Test
+    void aLeaderRefusesInvalidSignaturesUnderADecisionThatItKnows() {
+        Scene leader = replica(1);
+        execute(leader, ONE);
+        leader.hear(0, Scene.stop(0, 1));
+        leader.hear(2, Scene.stop(2, 1));
+        Certificate valid = Scene.certificate(SignedKind.ACCEPT, 0, 1, ONE);
+        TreeMap<Integer, ByteString> signatures = new TreeMap<>(valid.signatures());
+        signatures.put(3, signatures.get(0));
+        Certificate invalid = new Certificate(valid.kind(), valid.slot(), valid.digest(), signatures);
+        StopDataBody body = new StopDataBody(Optional.empty(), List.of(invalid), List.of());
+        leader.hear(3, new Message.StopData(Scene.stopData(3, 1, body)));
+        assertEquals(Optional.of(Refusal.INVALID_PROOF), leader.replica.refusal());
+    }
+}
