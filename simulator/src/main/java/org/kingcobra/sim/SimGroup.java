@@ -372,8 +372,9 @@ final class SimGroup {
     ReplicaHost newHost(List<Mount> mounts) {
         return isUpgraded()
                 ? ReplicaHost.upgradable(
-                        parties.genesis(), parties.envelopes(), mounts, parties.rules(), parties.keys())
-                : new ReplicaHost(parties.genesis(), parties.envelopes(), mounts, parties.rules(), parties.keys());
+                        parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys())
+                : new ReplicaHost(
+                        parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys());
     }
 
     boolean isReplica(int node) {

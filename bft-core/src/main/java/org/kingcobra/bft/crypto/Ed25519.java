@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Field;
 import java.security.Provider;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import org.kingcobra.bft.crypto.SignatureProvider.BouncyCastleProvider;
 import org.kingcobra.bft.model.ClientId;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ public final class Ed25519 implements SignatureCheck {
     private static final Ed25519 FASTEST = fastestHere();
 
     private final SignatureProvider provider;
+    private final LongAdder verifications = new LongAdder();
     private final Cache<ClientId, Boolean> admitted = CacheBuilder.newBuilder()
             .maximumSize(keptWithinHeap(ADMITTED_KEYS_KEPT_MAX, ADMITTED_KEY_BYTES))
             .build();
@@ -55,8 +57,14 @@ public final class Ed25519 implements SignatureCheck {
         return provider.name();
     }
 
+    /** How many signatures this object has verified. For {@link #fastest()} that covers all replicas and clients of the JVM. */
+    public long verifications() {
+        return verifications.sum();
+    }
+
     @Override
     public boolean verify(ClientId signer, ByteString message, ByteString signature) {
+        verifications.increment();
         byte[] signed = signature.toByteArray();
         return SignatureRule.hasCanonicalForm(signed)
                 && admits(signer)

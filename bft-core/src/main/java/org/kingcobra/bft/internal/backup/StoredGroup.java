@@ -274,6 +274,8 @@ public final class StoredGroup {
     private Restored restore(StoredHistory way, List<Mount> mounts, boolean isWhole) throws MalformedStateException {
         Genesis genesis = group.genesis();
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(way.history());
+        // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a
+        // difference.
         ReplicaHost host = ReplicaHost.upgradable(
                         genesis,
                         new EnvelopeCheck(

@@ -48,7 +48,7 @@ final class BatchExecution {
     void execute(ByteString bytes, Digest digest) {
         Optional<Envelope> valid = parts.check().check(bytes, digest).toOptional();
         executed.add(digest);
-        // a forged or malformed envelope changes nothing (rule 2), nor does one from the future (rule 16)
+        // An envelope that the reader refuses changes nothing (rule 2), nor does one from the future (rule 16).
         valid.filter(envelope -> envelope.isPossibleAt(sequence)).ifPresent(this::execute);
     }
 

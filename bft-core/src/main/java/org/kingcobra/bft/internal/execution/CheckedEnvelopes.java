@@ -59,6 +59,26 @@ public final class CheckedEnvelopes implements EnvelopeReader {
         }
     }
 
+    /**
+     * The reader for decided batches. It verifies no signature, because a quorum has voted for the batch, and every correct
+     * voter has verified it (rule 2). An engine whose voters do not verify must execute with this object itself.
+     */
+    public EnvelopeReader decided() {
+        return new EnvelopeReader() {
+            @Override
+            public Decoded<Envelope> check(ByteString bytes) {
+                return check(bytes, Digest.of(bytes));
+            }
+
+            @Override
+            public Decoded<Envelope> check(ByteString bytes, Digest digest) {
+                return parse(bytes, digest)
+                        .map(Decoded::valid)
+                        .orElseGet(() -> Decoded.invalid("expected an envelope"));
+            }
+        };
+    }
+
     /** Drops executed envelopes early, so that the collector need not copy them. */
     public void forget(List<Digest> executed, List<Digest> stillPending) {
         for (Digest digest : executed) {

@@ -69,7 +69,7 @@ public final class ReplicaHost {
     private Digest chainHead;
 
     /**
-     * @param check {@link EnvelopeCheck#check} or anything that gives the same answers, such as a memory of them
+     * @param check {@link EnvelopeCheck}, or {@link CheckedEnvelopes#decided} where the voters have verified each batch
      */
     public ReplicaHost(Genesis genesis, EnvelopeReader check, List<Mount> mounts) {
         this(genesis, check, mounts, HostRules.SEQUENTIAL);

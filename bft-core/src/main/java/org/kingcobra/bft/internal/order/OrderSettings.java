@@ -56,7 +56,7 @@ public record OrderSettings(
      * Savings in the normal case (docs/PROTOCOL.md, section 2). Replicas of one group may differ in them.
      *
      * @param lastVoteWaitMicros how long a replica with Q unverified votes waits for f more, which make signature checks
-     *     needless. With 0 it verifies each vote that it counts. Any other value requires links that nobody can tamper with
+     *     needless. It waits up to four times as long for a large batch. With 0 it verifies each vote that it counts. Any other value requires links that nobody can tamper with
      * @param inlineBytesMax a larger batch is proposed by the digests of its envelopes
      * @param growsBatches whether a leader holds back a batch that is smaller than all its undecided ones together
      */

@@ -28,7 +28,7 @@ final class VoteBox {
 
     private List<Certificate> certified = List.of();
     private Optional<Vote> decisive = Optional.empty();
-    private long waitingSinceMicros = Long.MAX_VALUE;
+    private long dueMicros = Long.MAX_VALUE;
 
     /**
      * Takes a vote with a valid signature.
@@ -148,10 +148,15 @@ final class VoteBox {
         return decisive;
     }
 
-    /** When a {@link #decisive} vote was first noticed; the first call says when. */
-    long waitingSinceMicros(long nowMicros) {
-        waitingSinceMicros = Math.min(waitingSinceMicros, nowMicros);
-        return waitingSinceMicros;
+    /** When the wait for further votes ends. The earliest time that any call has named counts. */
+    long dueMicros(long latestMicros) {
+        dueMicros = Math.min(dueMicros, latestMicros);
+        return dueMicros;
+    }
+
+    /** Whether a wait has begun and not ended, and the box holds so many votes. */
+    boolean isCompleteInTime(int votes, long nowMicros) {
+        return dueMicros != Long.MAX_VALUE && nowMicros < dueMicros && verified.size() + unverified.size() >= votes;
     }
 
     private void count(int quorum) {

@@ -11,12 +11,18 @@ import org.kingcobra.bft.model.GroupSize;
  * uses it. Each rule looks at the whole instance and acts once, so messages may arrive in any order.
  */
 final class Voting {
-    /** After waiting in vain for the last votes, a replica does not wait for so many sequences. */
-    private static final int SEQUENCES_WITHOUT_WAIT = 16;
+    /** The last voter first verifies the batch. So the wait for it grows by its own length for each so many envelopes. */
+    private static final int ENVELOPES_PER_WAIT = 8;
+
+    /** The longest wait, as a multiple of the shortest. A faulty replica can delay each phase by so much. */
+    private static final int WAITS_MAX = 4;
 
     private final OrderState state;
     private final LeaderChange leaderChange;
-    private long waitsFromSequence;
+
+    /** Whether a wait for the last votes was in vain, and no later ones have arrived in time. */
+    private boolean areLastVotesLate;
+
     private long nextWakeMicros = Long.MAX_VALUE;
 
     Voting(OrderState state, LeaderChange leaderChange) {
@@ -41,9 +47,9 @@ final class Voting {
     private void vote(Instance instance) {
         if (!instance.isDecided()) {
             write(instance);
-            awaitLastVotes(instance.writes);
+            awaitLastVotes(instance, instance.writes);
             accept(instance);
-            awaitLastVotes(instance.accepts);
+            awaitLastVotes(instance, instance.accepts);
             decide(instance);
         }
     }
@@ -164,6 +170,9 @@ final class Voting {
             unverified.ifPresent(earlier -> verify(box, earlier));
             count(box, vote);
         }
+        if (box.isCompleteInTime(state.quorum() + state.membership.size().f(), state.nowMicros)) {
+            areLastVotesLate = false;
+        }
     }
 
     /** Without trust in links, only a vote that comes after its quorum stays unverified. */
@@ -190,20 +199,29 @@ final class Voting {
 
     /**
      * On Q equal votes, some of them unverified: wait a moment for f more, because Q+f hold Q valid signatures. If they
-     * do not arrive: verify, and stop waiting for some sequences (rule 4).
+     * do not arrive: verify, and wait no more until the last votes of another quorum arrive in time (rule 4).
      */
-    private void awaitLastVotes(VoteBox box) {
+    private void awaitLastVotes(Instance instance, VoteBox box) {
         if (box.decisive(state.quorum()).isEmpty()) {
             return;
         }
-        long dueMicros = box.waitingSinceMicros(state.nowMicros)
-                + state.settings.shortcuts().lastVoteWaitMicros();
+        long dueMicros = box.dueMicros(state.nowMicros + waitMicros(instance));
         if (state.nowMicros < dueMicros) {
             nextWakeMicros = Math.min(nextWakeMicros, dueMicros);
         } else {
-            waitsFromSequence = state.instances.executed() + SEQUENCES_WITHOUT_WAIT;
+            areLastVotesLate = true;
             verifyDecisive(box);
         }
+    }
+
+    private long waitMicros(Instance instance) {
+        int envelopes = instance.proposal()
+                .flatMap(proposal -> instance.batch(proposal.digest()))
+                .orElse(Batch.EMPTY)
+                .envelopes()
+                .size();
+        return state.settings.shortcuts().lastVoteWaitMicros()
+                * Math.min(WAITS_MAX, 1 + envelopes / ENVELOPES_PER_WAIT);
     }
 
     private void verifyDecisive(VoteBox box) {
@@ -212,9 +230,9 @@ final class Voting {
         }
     }
 
-    /** On an empty inbox, if a recent wait for the last votes was in vain: verify the votes that are here. */
+    /** On an empty inbox, while the last votes are late: verify the votes that are here. */
     void onSettled() {
-        while (nextWakeMicros != Long.MAX_VALUE && state.instances.executed() < waitsFromSequence) {
+        while (nextWakeMicros != Long.MAX_VALUE && areLastVotesLate) {
             for (Instance instance : undelivered()) {
                 if (!instance.isDecided()) {
                     verifyDecisive(instance.writes);

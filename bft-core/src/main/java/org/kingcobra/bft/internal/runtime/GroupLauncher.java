@@ -18,6 +18,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
 import org.kingcobra.bft.internal.engine.OrderingEngine.EngineProvider;
 import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
@@ -88,8 +89,9 @@ public final class GroupLauncher implements Replicas.Launcher {
         DirectLinks direct = new DirectLinks(genesis);
         List<SmartReplica> replicas = direct.replicas;
         Links links = wrapper.apply(direct);
-        Function<Member, SmartReplica> factory =
-                member -> new SmartReplica(member, SmartReplica.Setup.embedded(member, mounts, options), links);
+        SharedVerdicts verdicts = new SharedVerdicts(Ed25519.fastest());
+        Function<Member, SmartReplica> factory = member ->
+                new SmartReplica(member, SmartReplica.Setup.embedded(member, mounts, options, verdicts), links);
         for (int seat = 0; seat < identities.size(); seat++) {
             replicas.add(factory.apply(new Member(genesis, seat, identities.get(seat))));
         }

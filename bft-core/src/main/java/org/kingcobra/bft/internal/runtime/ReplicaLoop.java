@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
@@ -106,12 +105,12 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         thread = ServiceThread.ordinary(seat, this);
 
         envelopes = new CheckedEnvelopes(
-                new EnvelopeCheck(genesis.groupId(), Ed25519.fastest(), setup.envelopeBytesMax()), setup.inboxBytes());
+                new EnvelopeCheck(genesis.groupId(), setup.signatures(), setup.envelopeBytesMax()), setup.inboxBytes());
         Membership membership =
-                Membership.first(setup.group().chain(), Ed25519.fastest()).inHistory(shell.replies.history());
-        Supplier<ReplicaHost> newHost =
-                () -> ReplicaHost.upgradable(genesis, envelopes, setup.mounts(), setup.rules(), Ed25519.fastest())
-                        .inHistory(membership.history());
+                Membership.first(setup.group().chain(), setup.signatures()).inHistory(shell.replies.history());
+        Supplier<ReplicaHost> newHost = () -> ReplicaHost.upgradable(
+                        genesis, envelopes.decided(), setup.mounts(), setup.rules(), setup.signatures())
+                .inHistory(membership.history());
 
         parts = new ReplicaConfig(
                 new Replica(membership, seat, shell.replies.identity()),

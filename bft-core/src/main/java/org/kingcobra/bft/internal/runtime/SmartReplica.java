@@ -17,6 +17,8 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -43,9 +45,10 @@ final class SmartReplica extends ReplicaShell {
             HostRules rules,
             OrderSettings settings,
             long inboxBytes,
-            ReplicaDisk disk) {
+            ReplicaDisk disk,
+            SignatureCheck signatures) {
         Setup with(List<Mount> other) {
-            return new Setup(group, other, rules, settings, inboxBytes, disk);
+            return new Setup(group, other, rules, settings, inboxBytes, disk, signatures);
         }
 
         /** A batch is as large as the largest envelope: see {@link SmartEngine#settings}. */
@@ -53,7 +56,7 @@ final class SmartReplica extends ReplicaShell {
             return settings.batchBytesMax();
         }
 
-        static Setup embedded(Member member, List<Mount> mounts, GroupOptions options) {
+        static Setup embedded(Member member, List<Mount> mounts, GroupOptions options, SignatureCheck signatures) {
             int n = member.genesis().size().n();
             HostRules rules = SmartEngine.rules(options, n);
             Optional<GroupOptions.Folder> own = options.folder()
@@ -70,7 +73,8 @@ final class SmartReplica extends ReplicaShell {
                     rules,
                     SmartEngine.settings(options.settings(), rules),
                     HeapShares.ofThisMachine(n).verified(),
-                    new ReplicaDisk(own, options.settings().formatVersion()));
+                    new ReplicaDisk(own, options.settings().formatVersion()),
+                    signatures);
         }
 
         static Setup networked(GroupConfig config, int seat, ReplicaOptions options, Path data, List<Mount> mounts) {
@@ -88,7 +92,8 @@ final class SmartReplica extends ReplicaShell {
                     rules,
                     SmartEngine.settings(settings, rules),
                     HeapShares.ofThisMachine(1).verified(),
-                    new ReplicaDisk(own, options.settings().formatVersion()));
+                    new ReplicaDisk(own, options.settings().formatVersion()),
+                    Ed25519.fastest());
         }
     }
 

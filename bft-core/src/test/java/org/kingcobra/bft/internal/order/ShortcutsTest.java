@@ -20,8 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The savings of docs/PROTOCOL.md, section 2, and that a faulty replica gains nothing by them. */
 class ShortcutsTest {
@@ -79,6 +82,36 @@ class ShortcutsTest {
         assertEquals(List.of("ACCEPT 0.1"), said(follower.tickAt(follower.now + WAIT_MICROS)));
         follower.hear(0, propose(0, 2, ONE));
         assertEquals(List.of("ACCEPT 0.2"), said(votes(WRITE, 2, 0, 2)));
+    }
+
+    @Test
+    void aReplicaThatWasLateOnceIsWaitedForAgainWhenItVotesInTime() {
+        follower.hear(0, propose(0, 1, ONE));
+        votes(WRITE, 1, 0, 2);
+        follower.tickAt(follower.now + WAIT_MICROS);
+        votes(WRITE, 1, 3);
+        assertTrue(find(votes(ACCEPT, 1, 0, 2), Effect.Deliver.class).isPresent(), "a late vote ends no lateness");
+        votes(ACCEPT, 1, 3);
+
+        int checks = follower.signatureChecks;
+        follower.hear(0, propose(0, 2, ONE));
+        assertEquals(List.of(), said(votes(WRITE, 2, 0, 2)));
+        assertEquals(List.of("ACCEPT 0.2"), said(votes(WRITE, 2, 3)));
+        assertEquals(checks + 1, follower.signatureChecks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 1", "8, 2", "24, 4", "64, 4"})
+    void theWaitForTheLastVoteGrowsWithTheBatchUpToABound(int envelopes, int waits) {
+        Scene scene = new Scene(
+                1, Incarnation.first(4), SETTINGS.withBatchesUpTo(64, 1_000).withTimersMicros(100_000, 10_000, 20_000));
+        Batch large = batch(IntStream.range(0, envelopes).mapToObj(i -> "e" + i).toArray(String[]::new));
+        scene.hear(0, propose(0, 1, large));
+        scene.hear(0, cast(0, WRITE, 0, 1, large));
+        scene.hear(2, cast(2, WRITE, 0, 1, large));
+
+        assertEquals(List.of(), said(scene.tickAt(scene.now + waits * WAIT_MICROS - 1)));
+        assertEquals(List.of("ACCEPT 0.1"), said(scene.tickAt(scene.now + 1)));
     }
 
     @Test

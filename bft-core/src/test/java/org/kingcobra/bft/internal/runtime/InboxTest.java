@@ -18,6 +18,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
@@ -50,7 +51,7 @@ class InboxTest {
         ReplicaShell.Member member = new ReplicaShell.Member(genesis, 0, ContractGroup.replica(0));
         SmartReplica replica = new SmartReplica(
                 member,
-                SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), GroupOptions.DEFAULT),
+                SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), GroupOptions.DEFAULT, Ed25519.fastest()),
                 new DirectLinks(genesis));
         replica.start();
         try {
@@ -114,7 +115,7 @@ class InboxTest {
         GroupOptions options = GroupOptions.DEFAULT.withSettings(new EngineSettings(60_000, 16, limit));
         SmartReplica replica = new SmartReplica(
                 member,
-                SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), options),
+                SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), options, Ed25519.fastest()),
                 new DirectLinks(genesis));
         replica.start();
         try {
