@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.net;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -24,10 +23,7 @@ public final class NetworkThreads implements AutoCloseable {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
-    @SuppressWarnings("deprecation") // Its successor does not exist in Netty 4.1.
-    private final EventLoopGroup group = new io.netty.channel.nio.NioEventLoopGroup(1, named("network"));
-
-    final EventLoop loop = group.next();
+    final EventLoop loop = newLoop();
     final ExecutorService handshakes = Executors.newSingleThreadExecutor(named("handshake"));
 
     /** For host names and certificate files. A link has one lookup at a time, which bounds the threads. */
@@ -47,6 +43,22 @@ public final class NetworkThreads implements AutoCloseable {
         this.resolver = resolver;
     }
 
+    /** Netty 4.1 binds an event loop to one thread for good. A replica then hands its frames to that thread. */
+    @SuppressWarnings("deprecation") // The successor of NioEventLoopGroup does not exist in Netty 4.1.
+    private static EventLoop newLoop() {
+        try {
+            Class.forName("io.netty.channel.SingleThreadIoEventLoop", false, EventLoop.class.getClassLoader());
+            return SharedEventLoop.create(named("network"));
+        } catch (ClassNotFoundException e) {
+            return new io.netty.channel.nio.NioEventLoopGroup(1, named("network")).next();
+        }
+    }
+
+    /** Lets a replica's thread run the event loop. */
+    public NetworkDriver driver() {
+        return loop instanceof NetworkDriver shared ? shared : NetworkDriver.NONE;
+    }
+
     private static ThreadFactory named(String what) {
         return new DefaultThreadFactory("kingcobra-" + what, true);
     }
@@ -62,7 +74,7 @@ public final class NetworkThreads implements AutoCloseable {
 
     @Override
     public void close() {
-        group.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
         for (ExecutorService threads : List.of(handshakes, lookups)) {
             threads.shutdownNow();

@@ -87,6 +87,11 @@ public final class Transport implements AutoCloseable {
         this.log = new LinkLog(settings.name);
     }
 
+    /** As {@link NetworkThreads#driver}. */
+    public NetworkDriver driver() {
+        return threads.driver();
+    }
+
     /** Takes the port. Connections wait until {@link #start}. */
     public void bind(InetSocketAddress address) throws IOException {
         var unused = tls.issued().accepting().get(); // The first context takes long to make.

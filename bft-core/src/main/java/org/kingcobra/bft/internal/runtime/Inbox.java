@@ -136,6 +136,15 @@ final class Inbox {
         }
     }
 
+    boolean isEmpty() {
+        lock.lock();
+        try {
+            return size == 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private static long memoryBytes(Input input) {
         if (input instanceof Input.Frame frame) {
             return OVERHEAD_BYTES + (long) frame.bytes().size();

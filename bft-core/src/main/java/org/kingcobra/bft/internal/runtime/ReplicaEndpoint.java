@@ -104,9 +104,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         this.owner = owner;
         this.format = setup.disk().format;
 
-        this.replica = new SmartReplica(member, setup, owner.wrap(new TransportLinks()));
-        this.sessions = new ClientSessions(replica, this::configurations);
         this.transport = newTransport.apply(this);
+        this.replica = new SmartReplica(member, setup, owner.wrap(new TransportLinks()), transport.driver());
+        this.sessions = new ClientSessions(replica, this::configurations);
     }
 
     /** Until the node runs and names its peers, they are those of the chain. */

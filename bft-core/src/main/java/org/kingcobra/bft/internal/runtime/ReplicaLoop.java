@@ -59,7 +59,10 @@ import org.kingcobra.bft.state.ArchiveException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread of a {@link SmartReplica} from one start to the next stop. It feeds the inbox to the pure node. */
+/**
+ * The thread of a {@link SmartReplica} from one start to the next stop. It feeds the inbox to the pure node. Between two turns
+ * it runs the network's event loop, which writes the frames of the last turn and fills the inbox for the next.
+ */
 final class ReplicaLoop implements ReplicaIo, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SmartReplica.class);
 
@@ -102,7 +105,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         seat = shell.seat;
         disk = setup.disk();
         inbox = new Inbox(setup.inboxBytes());
-        thread = ServiceThread.ordinary(seat, this);
+        thread = ServiceThread.ordinary(seat, this, shell.network);
 
         envelopes = new CheckedEnvelopes(
                 new EnvelopeCheck(genesis.groupId(), setup.signatures(), setup.envelopeBytesMax()), setup.inboxBytes());
@@ -146,7 +149,9 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     /** Returns whether the inbox had room. */
     boolean put(Input input) {
-        return inbox.put(input);
+        boolean hasRoom = inbox.put(input);
+        shell.network.wake();
+        return hasRoom;
     }
 
     void handOver(long timeoutMicros) {
@@ -177,8 +182,9 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
                     describeGroup();
                     replayed.complete(Optional.empty());
                 }
-                long micros = Math.max(0, node.nextWakeMicros() - nowMicros());
-                workOff(inbox.take(TimeUnit.MICROSECONDS.toNanos(micros)));
+                long wakeMicros = node.nextWakeMicros();
+                long micros = Math.max(0, wakeMicros - nowMicros());
+                workOff(nextInputs(TimeUnit.MICROSECONDS.toNanos(micros)), wakeMicros);
             }
             if (isClosing) {
                 step(node::stop);
@@ -276,13 +282,18 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         node.start(nowMicros());
     }
 
+    private List<Input> nextInputs(long waitNanos) throws InterruptedException {
+        return inbox.take(shell.network.poll(waitNanos, inbox::isEmpty) ? 0 : waitNanos);
+    }
+
     /** What arrives meanwhile is handled before the timers: it may be what they wait for. */
-    private void workOff(Iterable<Input> inputs) throws InterruptedException {
+    private void workOff(Iterable<Input> inputs, long wakeMicros) throws InterruptedException {
         step(() -> happenAll(inputs));
-        Iterable<Input> later = inbox.take(0);
+        boolean isTimerDue = nowMicros() >= wakeMicros;
+        Iterable<Input> later = isTimerDue ? nextInputs(0) : inbox.take(0);
         step(() -> {
             happenAll(later);
-            if (isAlive && nowMicros() >= node.nextWakeMicros()) {
+            if (isAlive && isTimerDue && nowMicros() >= node.nextWakeMicros()) {
                 node.tick(nowMicros());
             }
             if (isAlive) {
@@ -353,7 +364,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     void end() {
         isAlive = false;
         if (Thread.currentThread() != thread) {
-            var unused = inbox.put(new Input.Task(Inbox.OWN, () -> {}));
+            happenSoon(() -> {});
             Uninterruptibles.joinUninterruptibly(thread, END_TIMEOUT);
         }
     }
@@ -397,11 +408,12 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     }
 
     private void happenSoon(Runnable action) {
-        var unused = inbox.put(new Input.Task(Inbox.OWN, action));
+        var unused = put(new Input.Task(Inbox.OWN, action));
     }
 
     @Override
     public Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
+        shell.network.flush(); // Peers may need this replica's vote for the same batch.
         shell.monitor.executing(batch);
         return ServiceThread.callFromOrdinary(seat, batch, execution);
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.net.NetworkDriver;
 
 /**
  * Where one replica's services run: on a stack with {@value #STACK_BYTES_PER_BYTE} bytes for each byte of the largest envelope, so that a
@@ -44,12 +45,18 @@ final class ServiceThread {
     }
 
     /** A thread, not started, that can execute batches without large envelopes. */
-    static Thread ordinary(int replica, Runnable task) {
-        return thread(Thread.currentThread().getThreadGroup(), replica, task, ORDINARY_ENVELOPE_BYTES);
+    static Thread ordinary(int replica, Runnable task, NetworkDriver network) {
+        return thread(network, Thread.currentThread().getThreadGroup(), replica, task, ORDINARY_ENVELOPE_BYTES);
     }
 
     private static Thread thread(ThreadGroup group, int replica, Runnable task, int envelopeBytes) {
-        Thread thread = new Thread(group, task, "kingcobra-replica-" + replica, envelopeBytes * STACK_BYTES_PER_BYTE);
+        return thread(NetworkDriver.NONE, group, replica, task, envelopeBytes);
+    }
+
+    private static Thread thread(
+            NetworkDriver network, ThreadGroup group, int replica, Runnable task, int envelopeBytes) {
+        Thread thread =
+                network.newThread(group, task, "kingcobra-replica-" + replica, envelopeBytes * STACK_BYTES_PER_BYTE);
         thread.setDaemon(true);
         return thread;
     }
@@ -62,7 +69,7 @@ final class ServiceThread {
         return largest;
     }
 
-    /** On an {@link #ordinary(int, Runnable) ordinary} thread: executes a batch there, or on a larger stack if it needs one. */
+    /** On an {@link #ordinary(int, Runnable, NetworkDriver) ordinary} thread: executes a batch there, or on a larger stack if it needs one. */
     static <T> T callFromOrdinary(int replica, DecidedBatch batch, Supplier<T> execution) {
         int largest = largestEnvelope(batch);
         if (largest <= ORDINARY_ENVELOPE_BYTES) {

@@ -22,6 +22,7 @@ import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.net.NetworkDriver;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
@@ -101,6 +102,7 @@ final class SmartReplica extends ReplicaShell {
     static final int AUTHORITY = -1;
 
     final Links links;
+    final NetworkDriver network;
     final ReplicaMonitor monitor = new ReplicaMonitor(seat, ReplicaLoop::nowMicros);
     final PeerLog peers = new PeerLog(monitor);
     private final Genesis genesis;
@@ -111,7 +113,13 @@ final class SmartReplica extends ReplicaShell {
     volatile long ownOperation = 1;
 
     SmartReplica(Member member, Setup setup, Links links) {
+        this(member, setup, links, NetworkDriver.NONE);
+    }
+
+    /** @param network the event loop that its thread runs between two turns */
+    SmartReplica(Member member, Setup setup, Links links, NetworkDriver network) {
         super(member, links);
+        this.network = network;
         this.genesis = member.genesis();
         this.setup = setup;
         this.links = links;
