@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.kingcobra.bench.kill.ProcessGroup;
+import org.kingcobra.bench.ledger.Purses;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.PacedLoad;
 import org.kingcobra.bench.measure.Pipeline;

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.kingcobra.bench.ledger.Holders;
 import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.ReplicaGroup;

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.kingcobra.bench.ledger.Holders;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.LoadFailedException;

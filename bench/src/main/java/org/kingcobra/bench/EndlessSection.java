@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.Purses;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.kingcobra.bench.EchoSection.EchoService;
 import org.kingcobra.bench.kill.NumberedLoad;
 import org.kingcobra.bench.kill.ProcessGroup;
+import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.Purses;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Contest.Entrant;

@@ -3,6 +3,8 @@ package org.kingcobra.bench;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.Purses;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Load;

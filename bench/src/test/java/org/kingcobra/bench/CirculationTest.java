@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.ledger.Holders;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Identities;

@@ -1,11 +1,10 @@
-package org.kingcobra.bench;
+package org.kingcobra.bench.ledger;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Answer;
@@ -21,7 +20,7 @@ import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerConfiguration;
 
 /** The clients of a load of transfers. A transfer is one {@code long}, so that the load generator costs little. */
-final class Holders {
+public final class Holders {
     private static final Identity MINT = Identities.wellKnown("bench mint");
     private static final int MINTED_TOGETHER = 100_000;
 
@@ -30,7 +29,7 @@ final class Holders {
     private final int coins;
 
     /** Mints coins from serial number 1 on, an equal share for each of at most 512 people. */
-    Holders(Function<Identity, Client> connect, int people, int coins) {
+    public Holders(Function<Identity, Client> connect, int people, int coins) {
         this.clients = Stream.generate(() -> connect.apply(Identities.generate()))
                 .limit(people)
                 .toList();
@@ -54,25 +53,25 @@ final class Holders {
         }
     }
 
-    Digest groupId() {
+    public Digest groupId() {
         return clients.get(0).groupId();
     }
 
-    static Mount ledger() {
+    public static Mount ledger() {
         return Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE));
     }
 
     /** Where a person's share of the minted coins begins. */
-    int firstCoin(int person) {
+    public int firstCoin(int person) {
         return RandomTransfers.firstCoin(person, ids.length, coins);
     }
 
-    ByteString command(long[] transfers) {
+    public ByteString command(long[] transfers) {
         return RandomTransfers.command(transfers, ids);
     }
 
     /** Submits one command, and passes its transfers on when all are done. */
-    void send(int holder, long[] transfers, Pipeline.Receipt receipt, Consumer<long[]> done) {
+    public void send(int holder, long[] transfers, Pipeline.Receipt receipt, Consumer<long[]> done) {
         var unused = clients.get(holder).submit(Ledger.TAG, command(transfers)).whenComplete((reply, failure) -> {
             if (failure != null) {
                 receipt.failed(failure.toString());

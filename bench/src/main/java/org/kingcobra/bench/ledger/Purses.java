@@ -1,10 +1,9 @@
-package org.kingcobra.bench;
+package org.kingcobra.bench.ledger;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
-import org.kingcobra.bench.ledger.RandomTransfers;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
@@ -17,7 +16,7 @@ import org.kingcobra.mac.Ledger;
  * A few people who hand each other coins. A coin is drawn at random from its holder's purse and goes to a random
  * receiver. It can move again when the ledger has answered, signed by its new holder.
  */
-final class Purses {
+public final class Purses {
     private static final int SEED = 1_007;
     private static final int PEOPLE = RandomTransfers.PEOPLE;
 
@@ -25,17 +24,17 @@ final class Purses {
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final RandomTransfers source;
 
-    Purses(Function<Identity, Client> connect, int coins) {
+    public Purses(Function<Identity, Client> connect, int coins) {
         this.holders = new Holders(connect, PEOPLE, coins);
         this.source = new RandomTransfers(coins);
     }
 
-    long heapBytes() {
+    public long heapBytes() {
         return source.heapBytes();
     }
 
     /** Of a signed envelope with so many transfers. */
-    synchronized int bytesOf(int count) {
+    public synchronized int bytesOf(int count) {
         long[] transfers = new long[count];
         Arrays.setAll(
                 transfers,
@@ -45,7 +44,7 @@ final class Purses {
                 .size();
     }
 
-    Pipeline.Target moving(int count) {
+    public Pipeline.Target moving(int count) {
         return (client, receipt) -> {
             long[] transfers = new long[count];
             holders.send(source.draw(client, transfers), transfers, receipt, source::received);
