@@ -2,27 +2,30 @@ package org.kingcobra.bench;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bench.Targets.Floor;
+import org.kingcobra.bench.compare.ClassPaths;
+import org.kingcobra.bench.compare.MeasuredService;
 import org.kingcobra.bench.jmh.Microbenchmarks;
-import org.kingcobra.bench.kill.Kill;
-import org.kingcobra.bench.kill.KillHarness;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.peer.Quietly;
-import org.kingcobra.bench.report.Figure;
+import org.kingcobra.bench.report.BenchPage;
 import org.kingcobra.bench.report.JsonReport;
-import org.kingcobra.bench.report.KillLines;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
 import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -30,34 +33,37 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "bench",
-        description = "Measures ordered operations, transfers and fusions beside the bare BFT-SMaRt artifact.",
+        description =
+                "Measures rate, latency and the cost of a faulty leader, also beside Raft or for your own service.",
         subcommands = {CostsCommand.class, FaultsCommand.class},
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Standard output is the table, or one JSON object. docs/bench.md says what each row means.",
+            "Standard output is three sentences and the table, or one JSON object. docs/bench.md says what each row means.",
             "",
-            "Exit status: 0 all was measured, 1 if a kill lost or doubled anything or stopped the group,",
-            "2 for wrong usage, 3 if a group fails."
+            "Exit status: 0 if all was measured, 2 for wrong usage, 3 if a group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class BenchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "shorter windows: the whole table in less than three minutes")
+    @Option(names = "--quick", description = "shorter windows")
     private boolean quick;
 
     @Option(names = "--window-millis", paramLabel = "M", description = "windows and warm-up of M ms each")
     private @Nullable Integer windowMillis;
+
+    @Option(names = "--windows", paramLabel = "N", description = "measured windows of each row")
+    private @Nullable Integer windows;
 
     @Option(
             names = "--only",
             split = ",",
             paramLabel = "NAME",
             description =
-                    "only these rows, or parts: transfers, durable, batch1000, batch100, pipelined, "
-                            + "closed, idle, circulation, fuse, capacity, checkpoint, large-state, ledger, endless, tls, async, join, inventory, backup, strangers")
+                    "only these rows, or parts: summary, peers, sizes, embedded, slow-leader, terms, transfers, durable, batch1000, batch100, pipelined, "
+                            + "closed, idle, circulation, fuse, capacity, checkpoint, large-state, endless, tls, async, join, inventory, backup, strangers")
     private List<String> only = List.of();
 
     @Option(
@@ -67,14 +73,21 @@ final class BenchCommand implements Callable<Integer> {
             description = "of our group: smart or bftsmart; default ${DEFAULT-VALUE}")
     private String engine;
 
-    @Option(names = "--targets", description = "only the rows that have a target, and their peers")
-    private boolean targets;
+    @Option(
+            names = "--against",
+            paramLabel = "BUILD",
+            description =
+                    "another build of KingCobra that takes turns with this one: a built checkout, or its class path")
+    private @Nullable String against;
+
+    @Mixin
+    private MeasuredService.Options service;
 
     @Option(
-            names = "--baseline",
-            paramLabel = "DIR",
-            description = "a built checkout of commit 57f9961 that takes turns with this build")
-    private @Nullable Path baseline;
+            names = "--html",
+            paramLabel = "FILE",
+            description = "also draws throughput, latency and group sizes as one page")
+    private @Nullable Path html;
 
     @Option(names = "--coins", paramLabel = "N", description = "in the large ledgers; default 10,000,000")
     private @Nullable Integer coins;
@@ -88,30 +101,57 @@ final class BenchCommand implements Callable<Integer> {
     @Option(names = "--jmh", description = "the microbenchmarks of fusion and ledger instead")
     private boolean jmh;
 
-    @Option(
-            names = "--kills",
-            arity = "0..1",
-            fallbackValue = "20",
-            paramLabel = "K",
-            description = "instead, kill a replica of a fresh group under load K times; default ${FALLBACK-VALUE}")
-    private @Nullable Integer kills;
-
-    @Option(
-            names = "--seed",
-            paramLabel = "S",
-            defaultValue = "1",
-            description = "draws who is killed and when; default ${DEFAULT-VALUE}")
-    private long seed;
-
     @Override
-    public Integer call() {
+    public Integer call() throws UsageException {
         checkOptions();
+        if (html != null) {
+            OutputFile.check(html);
+        }
+        var unusedService = service.load(); // A mistake is reported before anything runs.
+        Comparison.Settings settings = new Comparison.Settings(
+                against == null ? Optional.empty() : Optional.of(ClassPaths.other(against)),
+                serviceOptions(),
+                html != null,
+                notice -> spec.commandLine().getErr().println("kingcobra: " + notice));
         try {
-            return Quietly.call(this::run);
+            Report report = Quietly.call(() -> measure(settings));
+            print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
+            if (html != null) {
+                OutputFile.write(html, BenchPage.of(report));
+            }
+            return ExitCode.OK;
         } catch (LoadFailedException e) {
             spec.commandLine().getErr().println("kingcobra: " + e.getMessage());
             return ExitCode.GROUP_FAILED;
         }
+    }
+
+    /** The JVM of each build loads the user's classes again. */
+    private List<String> serviceOptions() {
+        return Stream.of("--service", "--class-path", "--operation")
+                .flatMap(name ->
+                        spec.findOption(name).originalStringValues().stream().map(value -> name + "=" + value))
+                .toList();
+    }
+
+    /** The parts and rows to measure. */
+    private List<String> selection() {
+        if (!only.isEmpty()) {
+            return only;
+        }
+        Stream<Section> parts;
+        if (html != null) {
+            parts = Stream.of(Section.SUMMARY, Section.SIZES);
+        } else if (!service.isEmpty()) {
+            parts = Stream.of(Section.SUMMARY);
+        } else if (against != null) {
+            parts = Stream.of(Section.SUMMARY, Section.EMBEDDED);
+        } else {
+            parts = Stream.of(Section.values())
+                    .filter(part -> part.compareTo(Section.CAPACITY) < 0)
+                    .filter(part -> engine.equals("smart") || !part.isComparison());
+        }
+        return parts.map(Section::toString).toList();
     }
 
     private void checkOptions() {
@@ -119,9 +159,10 @@ final class BenchCommand implements Callable<Integer> {
             expect(
                     Section.of(name).isPresent(),
                     "--only with rows or some of " + List.of(Section.values()) + ", got " + name);
-            expect(baseline != null || !name.startsWith("baseline-"), "--baseline for " + name);
+            expect(against != null || !name.startsWith("other-"), "--against for " + name);
+            expect(html != null || !name.matches(".*-(tls|fsync|nosync)-(4|16)"), "--html for " + name);
         }
-        expect(kills == null || kills >= 1, "--kills of at least 1, got " + kills);
+        expect(windows == null || windows >= 1, "--windows of at least 1, got " + windows);
         expect(windowMillis == null || windowMillis >= 1, "--window-millis of at least 1, got " + windowMillis);
         expect(List.of("smart", "bftsmart").contains(engine), "--engine smart or bftsmart, got " + engine);
         expect(
@@ -132,12 +173,20 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     private void checkCombination() {
-        expect(!jmh || kills == null, "either --jmh or --kills");
-        expect(!targets || only.isEmpty(), "either --targets or --only");
-        boolean isTable = !jmh && kills == null;
         expect(
-                isTable || (only.isEmpty() && !targets && baseline == null),
-                "--only, --targets and --baseline with the table alone");
+                !jmh || (only.isEmpty() && against == null && html == null && service.isEmpty()),
+                "--jmh without --only, --against, --html and --service");
+        List<Section> parts =
+                selection().stream().flatMap(name -> Section.of(name).stream()).toList();
+        expect(
+                service.isEmpty() || parts.stream().allMatch(Section::acceptsService),
+                "--service with the parts summary, sizes, slow-leader and terms only");
+        expect(
+                against == null || parts.stream().anyMatch(part -> part.isComparison() && part != Section.TERMS),
+                "--against with one of the parts summary, peers, embedded, slow-leader and sizes");
+        expect(
+                engine.equals("smart") || parts.stream().noneMatch(Section::isComparison),
+                "--engine smart for the parts that run in JVMs of their own");
     }
 
     private void expect(boolean condition, String expected) {
@@ -146,42 +195,36 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private int run() {
-        if (kills != null) {
-            return kill(kills);
-        }
-        Scale usual = targets ? Scale.TARGETS : Scale.FULL;
-        Scale scale = (quick ? Scale.QUICK : usual).with(windowMillis, coins, transfers);
+    private Report measure(Comparison.Settings settings) {
+        Scale usual = (quick ? Scale.QUICK : Scale.FULL).with(windowMillis, coins, transfers);
+        Scale scale = windows == null ? usual : usual.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
-        Report report = jmh
-                ? new Report(
-                        machine, engine, scale.pace(), Microbenchmarks.run("", scale.pace(), scale.coins()), List.of())
-                : table(machine, scale);
-        print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
-        return ExitCode.OK;
-    }
-
-    private Report table(Machine machine, Scale scale) {
-        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
-        try (Stage stage =
-                new Stage(scale, engine, targets ? Targets.ROWS : only, Optional.ofNullable(baseline), progress::at)) {
-            List<BenchRow> rows = stage.run();
-            List<Figure> figures = Targets.of(rows);
-            figures.addAll(stage.figures());
-            rows.replaceAll(Floor::compared);
-            rows.add(Floor.row());
-            return new Report(machine, engine, scale.pace(), rows, figures);
+        List<String> summary = new ArrayList<>();
+        if (jmh) {
+            return new Report(
+                    machine,
+                    engine,
+                    scale.pace(),
+                    Microbenchmarks.run("", scale.pace(), scale.coins()),
+                    List.of(),
+                    summary);
         }
-    }
-
-    private int kill(int count) {
-        List<Kill> killed = new KillHarness(engine).run(count, seed, kill -> {
-            if (!json) {
-                print(KillLines.of(kill) + "\n");
+        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+        try (Stage stage = new Stage(scale, engine, selection(), progress::at, sentences -> {
+            summary.addAll(sentences);
+            if (!json && !sentences.isEmpty()) {
+                print(String.join("\n", sentences) + "\n\n");
             }
-        });
-        print((json ? KillLines.json(killed, seed) : KillLines.summary(killed, seed)) + "\n");
-        return killed.stream().allMatch(Kill::isClean) ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        })) {
+            List<BenchRow> rows = stage.run(settings);
+            if (selection().stream()
+                    .flatMap(name -> Section.of(name).stream())
+                    .anyMatch(part -> !part.isComparison())) {
+                rows.replaceAll(Floor::compared);
+                rows.add(Floor.row());
+            }
+            return new Report(machine, engine, scale.pace(), rows, stage.figures(), summary);
+        }
     }
 
     private void print(String text) {

@@ -15,9 +15,15 @@ import org.kingcobra.bench.measure.Pace;
 record Scale(Pace pace, int coins, Pace circulationPace, long transfers, long endlessTransfers) {
     static final Scale QUICK = new Scale(Pace.QUICK, 2_000_000, new Pace(3, 1_000, 2_000), 5_000_000, 12_000_000);
     static final Scale FULL = new Scale(Pace.LONG, 10_000_000, new Pace(6, 10_000, 10_000), 70_000_000, 300_000_000);
-    /** Fewer rows, so each gets a longer warm-up. */
-    static final Scale TARGETS = new Scale(
-            new Pace(5, 2_000, 12_000), FULL.coins, FULL.circulationPace, FULL.transfers, FULL.endlessTransfers);
+    /** With this number of windows, except for the circulation. */
+    Scale withWindowCount(int windows) {
+        return new Scale(
+                new Pace(windows, pace.windowMillis(), pace.warmupMillis()),
+                coins,
+                circulationPace,
+                transfers,
+                endlessTransfers);
+    }
 
     /** With the values that the command line gives. */
     Scale with(@Nullable Integer windowMillis, @Nullable Integer newCoins, @Nullable Long newTransfers) {

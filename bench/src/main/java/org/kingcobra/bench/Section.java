@@ -9,20 +9,25 @@ import org.kingcobra.bft.Durability;
 
 /** The parts of the table, in the order in which they are measured: latency comes after the loads that get its code compiled. */
 enum Section {
-    PIPELINED("(injected|bundled|ours)-1-(0|1024)|baseline-1-0"),
-    BATCH100("(injected|ours)-100-(0|1024)|baseline-100-0"),
+    SUMMARY("(other|kingcobra)-tls-(1|4|16|64)|kingcobra-(crash|timely-rotation|slow-rotation)"),
+    PIPELINED("(injected|bundled|ours)-1-(0|1024)"),
+    BATCH100("(injected|ours)-100-(0|1024)"),
     BATCH1000("(injected|ours)-1000-(0|1024)"),
-    TRANSFERS("(injected|baseline|ours)-transfers-(1|4000)"),
+    TRANSFERS("(injected|ours)-transfers-(1|4000)"),
     DURABLE("ours-durable-(1|4000)"),
-    CLOSED("(bundled|ours)-closed-[18]-(0|1024)|baseline-closed-1-0"),
-    IDLE("(baseline|ours)-idle"),
+    CLOSED("(bundled|ours)-closed-[18]-(0|1024)"),
+    IDLE("ours-idle"),
     CIRCULATION("ours-circulation-(columns|calls)"),
     FUSE("fuse-10{1,3}"),
     /** This part and the following run only when they are named. */
     CAPACITY("ours-capacity"),
+    PEERS("(ratis|jraft|other|kingcobra)-(fsync|nosync)-(1|4|16|64)|bftsmart-nosync-(1|4|16|64)"),
+    EMBEDDED("(other|kingcobra)-(single|transfers)"),
+    SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
+    TERMS("kingcobra-(permanent|terms)"),
+    SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
     CHECKPOINT("ours-checkpoint-(memory|durable)"),
     LARGE_STATE("ours-large-(map|machine)"),
-    LEDGER("jmh-transfer|ours-snapshot"),
     ENDLESS("ours-endless"),
     TLS("(embedded|tls)-(1-0|closed-1-0|transfers-4000)"),
     ASYNC("(embedded|tls)-async-closed-1-0"),
@@ -44,8 +49,24 @@ enum Section {
                 .findAny();
     }
 
-    List<BenchRow> run(Stage stage) {
+    /** Whether it runs in JVMs of its own, so that another build can take part. */
+    boolean isComparison() {
+        return acceptsService() || this == PEERS || this == EMBEDDED;
+    }
+
+    /** Whether it can measure a user's service. */
+    boolean acceptsService() {
+        return this == SUMMARY || this == SLOW_LEADER || this == TERMS || this == SIZES;
+    }
+
+    List<BenchRow> run(Stage stage, Comparison comparison) {
         return switch (this) {
+            case SUMMARY -> comparison.summary();
+            case PEERS -> comparison.peers();
+            case EMBEDDED -> comparison.embedded();
+            case SLOW_LEADER -> comparison.slowLeaders();
+            case TERMS -> comparison.terms();
+            case SIZES -> comparison.sizes();
             case TRANSFERS -> TransferSection.inMemory(stage);
             case DURABLE -> TransferSection.durable(stage);
             case BATCH1000 -> new EchoSection(EchoLoad.BATCH_1000).run(stage);
@@ -56,7 +77,6 @@ enum Section {
             case CIRCULATION -> new CirculationSection().run(stage);
             case CHECKPOINT -> new CapacitySection(stage).checkpoints();
             case LARGE_STATE -> new LargeStateSection(stage).run();
-            case LEDGER -> LedgerSection.run(stage);
             case ENDLESS -> new EndlessSection(stage).run();
             case TLS -> ProcessSection.tls(stage, Durability.DURABLE);
             case ASYNC -> ProcessSection.tls(stage, Durability.ASYNC);

@@ -1,15 +1,14 @@
 package org.kingcobra.bench;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest;
 import org.kingcobra.bench.measure.Pace;
 import org.kingcobra.bench.peer.BareGroup;
-import org.kingcobra.bench.peer.Baseline;
 import org.kingcobra.bench.peer.BundledClients;
 import org.kingcobra.bench.peer.Injector;
 import org.kingcobra.bench.report.Figure;
@@ -20,7 +19,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
-/** What the sections share: what is measured, the baseline, and a bare group of the artifact that starts on first use. */
+/** What the sections share: what is measured, and a bare group of the artifact that starts on first use. */
 final class Stage implements AutoCloseable {
     static final int REPLICAS = 4;
 
@@ -33,40 +32,43 @@ final class Stage implements AutoCloseable {
     private final Scale scale;
     private final String engine;
     private final List<String> only;
-    private final Optional<Baseline> baseline;
+    private final Consumer<List<String>> summary;
     private final List<Figure> figures = new ArrayList<>();
     private final Consumer<String> progress;
     private Optional<Peer> peer = Optional.empty();
 
     private record Peer(BareGroup group, Injector injector, BundledClients clients) {
         static Peer start() {
-            BareGroup group = BareGroup.start();
+            BareGroup group = BareGroup.start(UnaryOperator::identity);
             return new Peer(group, new Injector(group), new BundledClients(group, BUNDLED_CLIENTS));
         }
     }
 
-    Stage(Scale scale, String engine, List<String> only, Optional<Path> checkout, Consumer<String> progress) {
+    /** The summary gets the three sentences as soon as they are known. */
+    Stage(Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
         this.engine = engine;
         this.only = only;
-        this.baseline = checkout.map(Baseline::new);
         this.scale = scale;
         this.progress = progress;
+        this.summary = summary;
     }
 
     /** Measures the parts and rows that were asked for. */
-    List<BenchRow> run() {
+    List<BenchRow> run(Comparison.Settings settings) {
         List<BenchRow> rows = new ArrayList<>();
-        for (Section section : Section.values()) {
-            if (only.isEmpty()
-                    ? section.compareTo(Section.CAPACITY) < 0
-                    : only.stream().map(Section::of).anyMatch(Optional.of(section)::equals)) {
-                rows.addAll(section.run(this));
-                // idle peers use the processor too
-                stopPeer();
-                baseline.ifPresent(Baseline::rest);
+        try (Comparison comparison = new Comparison(this, settings)) {
+            for (Section section : Section.values()) {
+                if (only.stream().map(Section::of).anyMatch(Optional.of(section)::equals)) {
+                    rows.addAll(section.run(this, comparison));
+                    stopPeer(); // An idle peer uses the processor too.
+                }
             }
         }
         return rows;
+    }
+
+    void conclude(List<String> sentences) {
+        summary.accept(sentences);
     }
 
     void note(Figure figure) {
@@ -77,29 +79,19 @@ final class Stage implements AutoCloseable {
         return figures;
     }
 
-    /** Ours comes last. The baseline joins where it has the same row. */
+    /** Ours comes last. */
     List<BenchRow> contest(Contest.Entrant... entrants) {
         return contest(scale.pace(), entrants);
     }
 
     List<BenchRow> contest(Pace pace, Contest.Entrant... entrants) {
         List<Contest.Entrant> all = new ArrayList<>(List.of(entrants));
-        Contest.Entrant ours = all.get(all.size() - 1);
-        String row = "baseline-" + ours.name().replace("ours-", "");
-        if (baseline.isPresent() && Section.of(row).isPresent()) {
-            all.add(
-                    all.size() - 1,
-                    new Contest.Entrant(
-                            row, ours.title(), ours.unit(), baseline.get().load(row)));
-        }
         all.removeIf(entrant -> !wants(entrant.name()));
         return new Contest(all).run(pace, progress);
     }
 
     boolean wants(String row) {
-        return only.isEmpty()
-                || only.contains(row)
-                || only.contains(Section.of(row).orElseThrow().toString());
+        return only.contains(row) || only.contains(Section.of(row).orElseThrow().toString());
     }
 
     void report(String what) {
@@ -140,7 +132,6 @@ final class Stage implements AutoCloseable {
 
     @Override
     public void close() {
-        baseline.ifPresent(Baseline::close);
         stopPeer();
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.KingCobra;
@@ -52,9 +53,22 @@ class BenchCommandTest {
     }
 
     @Test
-    void aBaselineThatIsNotBuiltIsReportedBeforeAnythingRuns(@TempDir Path empty) {
-        assertEquals(ExitCode.GROUP_FAILED, run("bench", "--targets", "--baseline", empty.toString()));
+    void anotherBuildThatIsNotBuiltIsReportedBeforeAnythingRuns(@TempDir Path empty) {
+        assertEquals(ExitCode.USAGE, run("bench", "--against", empty.toString()));
         assertTrue(err.toString().contains("./kingcobra version"), err::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--service org.kingcobra.shop.Inventory, implements Consumer<Client>",
+        "--service org.kingcobra.shop.Inventory --operation java.lang.String, implements Consumer<Client>",
+        "--service org.kingcobra.shop.Inventory --operation Missing, --class-path",
+        "--operation org.kingcobra.shop.Restocking, expected --service",
+        "--service org.kingcobra.shop.Inventory --only peers, with the parts summary"
+    })
+    void aServiceThatCannotBeMeasuredIsExplained(String options, String advice) {
+        assertEquals(ExitCode.USAGE, run(("bench " + options).split(" ", -1)));
+        assertTrue(err.toString().contains(advice), err::toString);
     }
 
     @ParameterizedTest
@@ -62,15 +76,15 @@ class BenchCommandTest {
             strings = {
                 "--only nothing",
                 "--window-millis 0",
-                "--only baseline-1-0",
-                "--targets --only fuse",
+                "--windows 0",
+                "--only other-single",
+                "--only kingcobra-tls-16",
+                "--only fuse --against .",
+                "--only peers --engine bftsmart",
+                "--only fuse --html .",
                 "--coins 5",
                 "--transfers 0",
-                "--kills 0",
-                "--kills many",
-                "--jmh --kills",
-                "--jmh --only fuse",
-                "--seed tomorrow"
+                "--jmh --only fuse"
             })
     void wrongUsageIsExplainedAndPrintsNothingElse(String options) {
         assertEquals(ExitCode.USAGE, run(("bench " + options).split(" ", -1)));

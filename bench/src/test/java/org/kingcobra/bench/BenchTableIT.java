@@ -33,7 +33,6 @@ class BenchTableIT {
             "ours-durable-4000",
             "ours-capacity",
             "ours-idle,",
-            "ceiling:",
             "heap of a replica",
             "floor");
 

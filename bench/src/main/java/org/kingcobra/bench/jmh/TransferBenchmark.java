@@ -4,7 +4,6 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bench.ledger.LoneLedger;
-import org.kingcobra.bench.ledger.PlainLedger;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -17,7 +16,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Random transfers in the bare ledger and in plain arrays; neither ordered nor signed. */
+/** Random transfers in the bare ledger; neither ordered nor signed. */
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @OperationsPerInvocation(LoneLedger.BATCH_TRANSFERS)
@@ -34,25 +33,6 @@ public class TransferBenchmark {
         @Setup(Level.Trial)
         public void mint() {
             ledger = new LoneLedger(coins);
-        }
-
-        @Setup(Level.Invocation)
-        public void prepare() {
-            ledger.prepare();
-        }
-    }
-
-    /** The floor. */
-    @State(Scope.Thread)
-    public static class Plain {
-        @Param("10000000")
-        public int coins;
-
-        private PlainLedger ledger;
-
-        @Setup(Level.Trial)
-        public void mint() {
-            ledger = new PlainLedger(coins);
         }
 
         @Setup(Level.Invocation)
@@ -91,15 +71,5 @@ public class TransferBenchmark {
     @Benchmark
     public void transfer(Ours ours, Cost cost) {
         cost.add(ours.ledger::execute);
-    }
-
-    @Benchmark
-    public void arrays(Plain plain, Cost cost) {
-        cost.add(plain.ledger::execute);
-    }
-
-    @Benchmark
-    public void hashed(Plain plain, Cost cost) {
-        cost.add(plain.ledger::executeAndHash);
     }
 }

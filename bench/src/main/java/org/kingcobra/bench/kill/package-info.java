@@ -1,6 +1,6 @@
 /**
- * Kills replicas under load and checks what the survivors remember against what clients were told. May use threads and clocks.
- * Open {@link org.kingcobra.bench.kill.KillHarness} first.
+ * Kills replica processes under load, and compares the state with the acknowledged operations. May use threads and clocks.
+ * Open {@link org.kingcobra.bench.kill.ProcessGroup} first.
  */
 @NullMarked
 package org.kingcobra.bench.kill;

@@ -15,9 +15,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.Ledger;
@@ -89,13 +87,6 @@ public final class LoneLedger {
             }
             journal.commit();
         }
-    }
-
-    /** Begins a snapshot, as a checkpoint does. */
-    public FrozenState freeze() {
-        FrozenState state = new FrozenState(commands, Digest.ZERO);
-        space.addTo(state);
-        return state;
     }
 
     private Ordered command(ClientId signer, ByteString payload) {

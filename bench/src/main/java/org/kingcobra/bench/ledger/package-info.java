@@ -1,4 +1,4 @@
-/** Random transfers, a ledger without a group, and plain arrays to compare it with. Open {@code LoneLedger} first. */
+/** Random transfers, the clients that send them, and a ledger without a group. Open {@code LoneLedger} first. */
 @NullMarked
 package org.kingcobra.bench.ledger;
 

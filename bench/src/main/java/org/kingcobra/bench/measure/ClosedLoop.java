@@ -1,6 +1,7 @@
 package org.kingcobra.bench.measure;
 
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /** So many clients, each of which waits for its answer before it asks again. */
@@ -21,6 +22,12 @@ public final class ClosedLoop implements Load {
 
     @Override
     public Window run(long nanos) {
+        long start = System.nanoTime();
+        return runUntil(() -> System.nanoTime() - start >= nanos);
+    }
+
+    /** Each client checks the condition after each answer, and stops when it holds. */
+    public Window runUntil(BooleanSupplier isOver) {
         ConcurrentHistogram latencies = new ConcurrentHistogram(Window.LATENCY_DIGITS);
         LongAdder operations = new LongAdder();
         long start = System.nanoTime();
@@ -32,7 +39,7 @@ public final class ClosedLoop implements Load {
                 now = System.nanoTime();
                 latencies.recordValue(now - asked);
                 operations.increment();
-            } while (now - start < nanos);
+            } while (!isOver.getAsBoolean());
         });
         return new Window(operations.sum(), System.nanoTime() - start, latencies, Window.NOT_MEASURED);
     }

@@ -14,7 +14,16 @@ public final class Contest {
     private final List<Entrant> entrants;
 
     /** Who takes part. */
-    public record Entrant(String name, String title, String unit, Load load) {}
+    public record Entrant(String name, String title, String unit, Load load) {
+        /** Runs one window. A failure names the entrant. */
+        Window measure(long nanos) {
+            try {
+                return load.measure(nanos);
+            } catch (LoadFailedException e) {
+                throw new LoadFailedException(name + ": " + e.getMessage(), e);
+            }
+        }
+    }
 
     public Contest(List<Entrant> entrants) {
         this.entrants = List.copyOf(entrants);
@@ -26,27 +35,19 @@ public final class Contest {
             progress.accept("warming up " + entrant.name());
             windows.add(new ArrayList<>());
             if (pace.warmupMillis() > 0) {
-                run(entrant, pace.warmupNanos());
+                var unused = entrant.measure(pace.warmupNanos());
             }
         }
         for (int round = 0; round < pace.windows(); round++) {
             for (int turn = 0; turn < entrants.size(); turn++) {
                 int who = (round + turn) % entrants.size();
                 progress.accept("measuring " + entrants.get(who).name());
-                windows.get(who).add(run(entrants.get(who), pace.windowNanos()));
+                windows.get(who).add(entrants.get(who).measure(pace.windowNanos()));
             }
         }
         return IntStream.range(0, entrants.size())
                 .mapToObj(who -> row(who, windows))
                 .toList();
-    }
-
-    private static Window run(Entrant entrant, long nanos) {
-        try {
-            return entrant.load().measure(nanos);
-        } catch (LoadFailedException e) {
-            throw new LoadFailedException(entrant.name() + ": " + e.getMessage(), e);
-        }
     }
 
     private BenchRow row(int who, List<List<Window>> windows) {

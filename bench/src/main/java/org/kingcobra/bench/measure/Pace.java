@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
  * @param warmupMillis an unmeasured window before the first
  */
 public record Pace(int windows, int windowMillis, int warmupMillis) {
-    /** The whole table in less than three minutes on two cores. */
+    /** For a first look. */
     public static final Pace QUICK = new Pace(3, 800, 1_000);
 
-    /** The whole table in about a quarter of an hour. */
+    /** For figures that are to be quoted. */
     public static final Pace LONG = new Pace(7, 4_000, 5_000);
 
     public Pace {

@@ -4,7 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The middle of some measurements, and how far they lie apart. */
 public record Spread(double median, double min, double max) {
@@ -27,6 +29,18 @@ public record Spread(double median, double min, double max) {
                 .mapToDouble(
                         round -> ours.get(round).perSecond() / peers.get(round).perSecond())
                 .toArray());
+    }
+
+    /** As {@link #ofRatios}, of a percentile of the latency; empty unless every window has latencies. */
+    public static Optional<Spread> ofLatencyRatios(List<Window> ours, List<Window> peers, double percentile) {
+        if (Stream.concat(ours.stream(), peers.stream())
+                .anyMatch(window -> window.latencyNanos().getTotalCount() == 0)) {
+            return Optional.empty();
+        }
+        return Optional.of(of(IntStream.range(0, ours.size())
+                .mapToDouble(round -> ours.get(round).latencyNanos().getValueAtPercentile(percentile)
+                        / (double) Math.max(1, peers.get(round).latencyNanos().getValueAtPercentile(percentile)))
+                .toArray()));
     }
 
     public static Spread ofRates(List<Window> windows) {

@@ -2,8 +2,13 @@ package org.kingcobra.bench.measure;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Joiner;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.AbstractHistogram;
+import org.HdrHistogram.Histogram;
 
 /**
  * What was done in one stretch of time.
@@ -26,6 +31,26 @@ public record Window(long operations, long nanos, AbstractHistogram latencyNanos
 
     public Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes) {
         this(operations, nanos, latencyNanos, allocatedBytes, CpuTime.NONE);
+    }
+
+    /** One line of text, for another process. */
+    public String encode() {
+        ByteBuffer bytes = ByteBuffer.allocate(latencyNanos.getNeededByteBufferCapacity());
+        int length = latencyNanos.encodeIntoByteBuffer(bytes);
+        String latencies = Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length));
+        return Joiner.on(' ').join(operations, nanos, latencies, allocatedBytes, cpu.nanos(), cpu.compilerNanos());
+    }
+
+    /** Reads the result of {@link #encode}. */
+    public static Window decode(String line) {
+        String[] fields = line.split(" ", -1);
+        return new Window(
+                Long.parseLong(fields[0]),
+                Long.parseLong(fields[1]),
+                Histogram.decodeFromByteBuffer(
+                        ByteBuffer.wrap(Base64.getDecoder().decode(fields[2])), 0),
+                Long.parseLong(fields[3]),
+                new CpuTime(Long.parseLong(fields[4]), Long.parseLong(fields[5])));
     }
 
     public Window withCpu(CpuTime newCpu) {

@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput;
 
 /**
- * Four replicas of the bare artifact in this process, with an echo service. Nothing of ours is between: no guard, no signatures,
+ * Four replicas of the bare artifact in this process. Nothing of ours is between: no guard, no signatures,
  * no checks before execution.
  */
 public final class BareGroup implements AutoCloseable {
@@ -40,19 +42,20 @@ public final class BareGroup implements AutoCloseable {
     private final AtomicReferenceArray<TOMLayer> layers = new AtomicReferenceArray<>(REPLICAS);
     private final List<TappedReplier> repliers = new ArrayList<>();
     private final List<Runnable> closing = new ArrayList<>();
+    private int bundledClients;
 
     private BareGroup(HostsConfig hosts) {
         this.hosts = hosts;
         this.settings = new PeerSettings(REPLICAS, hosts);
     }
 
-    /** Starts the replicas and returns when they can order. */
-    public static BareGroup start() {
+    /** Starts the replicas, each with a service that maps a command to its answer. Returns when they can order. */
+    public static BareGroup start(Supplier<UnaryOperator<byte[]>> services) {
         for (int attempt = 1; ; attempt++) {
             BareGroup group = new BareGroup(freePorts());
             QuietOutput.install();
             try {
-                group.bringUp();
+                group.bringUp(services);
                 return group;
             } catch (LoadFailedException e) {
                 group.close();
@@ -72,15 +75,15 @@ public final class BareGroup implements AutoCloseable {
     }
 
     /** One after the other, as each dials those before it and waits for long where nobody listens yet. */
-    private void bringUp() {
+    private void bringUp(Supplier<UnaryOperator<byte[]>> services) {
         List<FutureTask<ServiceReplica>> starting = new ArrayList<>();
         for (int replica = 0; replica < REPLICAS; replica++) {
             int id = replica;
             TappedReplier replier = new TappedReplier();
             repliers.add(replier);
             starting.add(threads.start("replica-" + id, () -> {
-                EchoReplica echo = new EchoReplica(layer -> layers.set(id, layer));
-                return new ServiceReplica(settings.of(id), new MemoryBasedViewStorage(), echo, echo, null, replier);
+                BareReplica bare = new BareReplica(services.get(), layer -> layers.set(id, layer));
+                return new ServiceReplica(settings.of(id), new MemoryBasedViewStorage(), bare, bare, null, replier);
             }));
             awaitListener(hosts.getPort(id));
         }
@@ -111,6 +114,10 @@ public final class BareGroup implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new LoadFailedException("interrupted while the bare artifact starts", e);
         }
+    }
+
+    int nextClientId() {
+        return FIRST_BUNDLED_CLIENT + bundledClients++;
     }
 
     PeerThreads threads() {

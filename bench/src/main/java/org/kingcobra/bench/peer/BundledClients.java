@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
@@ -24,7 +25,7 @@ public final class BundledClients {
     /** They live as long as the group. */
     public BundledClients(BareGroup group, int clients) {
         for (int client = 0; client < clients; client++) {
-            int id = BareGroup.FIRST_BUNDLED_CLIENT + client;
+            int id = group.nextClientId();
             proxies.add(group.threads().call("connect a client", () -> {
                 AsynchServiceProxy proxy =
                         new AsynchServiceProxy(group.settings().of(id), new MemoryBasedViewStorage());
@@ -35,6 +36,11 @@ public final class BundledClients {
         for (AsynchServiceProxy proxy : proxies) {
             group.closeAtEnd(proxy::close);
         }
+    }
+
+    /** Sends a command and waits for its answer, which is null after a timeout. */
+    public UnaryOperator<byte[]> client(int client) {
+        return proxies.get(client)::invokeOrdered;
     }
 
     /** {@code invokeOrdered}: an {@code AsynchServiceProxy} inherits it unchanged. */

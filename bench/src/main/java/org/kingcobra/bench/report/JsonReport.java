@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
@@ -26,6 +28,11 @@ public final class JsonReport {
             json.writeStartObject();
             json.writeStringField("schema", SCHEMA);
             json.writeNumberField("version", VERSION);
+            json.writeArrayFieldStart("summary");
+            for (String sentence : report.summary()) {
+                json.writeString(sentence);
+            }
+            json.writeEndArray();
             machine(json, report.machine());
             json.writeStringField("engine", report.engine());
             json.writeObjectFieldStart("pace");
@@ -35,7 +42,7 @@ public final class JsonReport {
             json.writeEndObject();
             json.writeArrayFieldStart("rows");
             for (BenchRow row : report.rows()) {
-                row(json, row);
+                row(json, report, row);
             }
             json.writeEndArray();
             json.writeArrayFieldStart("figures");
@@ -75,7 +82,7 @@ public final class JsonReport {
         json.writeEndObject();
     }
 
-    private static void row(JsonGenerator json, BenchRow row) throws IOException {
+    private static void row(JsonGenerator json, Report report, BenchRow row) throws IOException {
         json.writeStartObject();
         json.writeStringField("name", row.name());
         json.writeStringField("title", row.title());
@@ -107,6 +114,13 @@ public final class JsonReport {
             json.writeStringField("peer", ratio.peer());
             json.writeFieldName("times");
             spread(json, ratio.times());
+            for (int percentile : List.of(50, 99)) {
+                Optional<Spread> times = report.latencyRatio(row, ratio.peer(), percentile);
+                if (times.isPresent()) {
+                    json.writeFieldName("p" + percentile + "Times");
+                    spread(json, times.get());
+                }
+            }
             json.writeEndObject();
         }
         json.writeEndArray();

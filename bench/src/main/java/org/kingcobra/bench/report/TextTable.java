@@ -37,14 +37,14 @@ public final class TextTable {
                 title = row.title();
                 text.append(title).append('\n');
             }
-            row(text, row);
+            row(text, report, row);
         }
         return text + of(report.figures());
     }
 
     /** One line for each figure, with its target. */
     public static String of(List<Figure> figures) {
-        StringBuilder text = new StringBuilder(figures.isEmpty() ? "" : "\ntargets, for two quiet cores\n");
+        StringBuilder text = new StringBuilder(figures.isEmpty() ? "" : "\nfigures; targets are for two quiet cores\n");
         figures.forEach(figure -> line(
                 text, "  %-46s %12s %-12s %s", figure.name(), times(figure.value()), figure.unit(), verdict(figure)));
         return text.toString();
@@ -67,15 +67,14 @@ public final class TextTable {
                         + format("%.1f", machine.load()),
                 "system      " + machine.system() + ", " + machine.java(),
                 "signatures  Ed25519 by " + machine.signatures(),
-                "engine      " + report.engine() + ", 4 replicas and all clients in this process",
+                "engine      " + report.engine() + "; the replicas and clients of a group share one process",
                 "method      " + report.pace().windows() + " windows of "
-                        + report.pace().windowMillis() + " ms after "
-                        + report.pace().warmupMillis()
-                        + " ms of warm-up; peers take turns window by window; ratios are of neighbouring windows",
+                        + report.pace().windowMillis()
+                        + " ms after a warm-up; peers take turns window by window; ratios are of neighbouring windows",
                 "");
     }
 
-    private static void row(StringBuilder text, BenchRow row) {
+    private static void row(StringBuilder text, Report report, BenchRow row) {
         Spread rate = row.perSecond();
         line(
                 text,
@@ -88,7 +87,25 @@ public final class TextTable {
                 decimal(row.latencyMillis(50)),
                 decimal(row.latencyMillis(99)),
                 bytes(row),
-                row.ratios().stream().map(TextTable::ratio).collect(Collectors.joining(", ")));
+                row.ratios().stream()
+                        .filter(ratio ->
+                                report.latencyRatio(row, ratio.peer(), 50).isEmpty())
+                        .map(TextTable::ratio)
+                        .collect(Collectors.joining(", ")));
+        for (PeerRatio ratio : row.ratios()) {
+            report.latencyRatio(row, ratio.peer(), 50)
+                    .ifPresent(median -> line(
+                            text,
+                            "    against %-24s rate %-26s p50 %-26s p99 %s",
+                            ratio.peer(),
+                            spread(ratio.times()),
+                            spread(median),
+                            spread(report.latencyRatio(row, ratio.peer(), 99).orElseThrow())));
+        }
+    }
+
+    private static String spread(Spread times) {
+        return times(times.median()) + " [" + times(times.min()) + " .. " + times(times.max()) + "]";
     }
 
     private static String ratio(PeerRatio ratio) {
@@ -98,7 +115,7 @@ public final class TextTable {
     }
 
     static String times(double value) {
-        return format(value < THREE_DIGITS ? "%.2f" : "%,.0f", value);
+        return format(value > 0 && value < 0.01 ? "%.4f" : value < THREE_DIGITS ? "%.2f" : "%,.0f", value);
     }
 
     static String number(double value) {

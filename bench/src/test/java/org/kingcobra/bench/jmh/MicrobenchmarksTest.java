@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bench.ledger.LoneLedger;
-import org.kingcobra.bench.ledger.PlainLedger;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pace;
@@ -26,15 +25,11 @@ class MicrobenchmarksTest {
 
     /** Every transfer of it must have been executed: the ledger's answer is checked inside. */
     @Test
-    void bothLedgersExecuteABatchOnceAndRefuseItTwice() {
+    void theLedgerExecutesABatchOnceAndRefusesItTwice() {
         LoneLedger ledger = new LoneLedger(50_000);
-        PlainLedger plain = new PlainLedger(50_000);
         ledger.prepare();
         ledger.execute();
-        plain.prepare();
-        plain.executeAndHash();
 
         assertThrows(LoadFailedException.class, ledger::execute);
-        assertThrows(LoadFailedException.class, plain::execute);
     }
 }

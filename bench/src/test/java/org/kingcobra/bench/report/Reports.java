@@ -44,6 +44,7 @@ final class Reports {
                 List.of(peer, ours, fuse),
                 List.of(
                         Figure.of("rate", 5, "times").atLeast(5),
-                        Figure.of("time", 2, "us").atMost(1)));
+                        Figure.of("time", 2, "us").atMost(1)),
+                List.of("It is fast."));
     }
 }

@@ -10,22 +10,25 @@ import bftsmart.tom.core.TOMLayer;
 import bftsmart.tom.server.Recoverable;
 import bftsmart.tom.server.SingleExecutable;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Answers what it is asked, and keeps nothing: the least work a service can make. */
-final class EchoReplica implements SingleExecutable, Recoverable {
+/** Passes each command to a service, and keeps no log and no snapshot. */
+final class BareReplica implements SingleExecutable, Recoverable {
     private static final int NOTHING_DECIDED = -1;
 
+    private final UnaryOperator<byte[]> service;
     private final StateManager stateless;
 
     /** The ordering layer comes as soon as it exists. */
-    EchoReplica(Consumer<TOMLayer> layer) {
+    BareReplica(UnaryOperator<byte[]> service, Consumer<TOMLayer> layer) {
+        this.service = service;
         stateless = new Stateless(layer);
     }
 
     @Override
     public byte[] executeOrdered(byte[] request, MessageContext context) {
-        return request;
+        return service.apply(request);
     }
 
     @Override

@@ -1,0 +1,293 @@
+package org.kingcobra.bench;
+
+import com.google.common.collect.ImmutableMap;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.kingcobra.bench.compare.BenchJvm;
+import org.kingcobra.bench.compare.ClassPaths;
+import org.kingcobra.bench.compare.GroupSpec;
+import org.kingcobra.bench.compare.GroupSpec.Kind;
+import org.kingcobra.bench.compare.Traffic;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.Contest;
+import org.kingcobra.bench.measure.Contest.Entrant;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.Pace;
+import org.kingcobra.bench.measure.Spread;
+import org.kingcobra.bench.measure.WarmUp;
+import org.kingcobra.bench.report.Figure;
+import org.kingcobra.bench.report.Summary;
+
+/** The parts of the table in which each system has a JVM of its own. The JVMs of KingCobra stay warm between parts. */
+final class Comparison implements AutoCloseable {
+    private static final int CLIENTS_MAX = 64;
+    private static final int PIPELINED_CLIENTS = 4;
+
+    /** A whole rotation of the leaders is long, and so is the start of a large group. */
+    private static final int LONG_WINDOWS_MAX = 3;
+
+    /**
+     * What the command line adds.
+     *
+     * @param other the class path of another build of KingCobra
+     * @param serviceOptions that name a user's service; empty for the table that all systems run
+     * @param hasCurves whether to measure enough numbers of clients for a curve
+     * @param notices are for people, also where no progress is shown
+     */
+    record Settings(Optional<String> other, List<String> serviceOptions, boolean hasCurves, Consumer<String> notices) {}
+
+    /** A system, in the order of the rows. The last is compared to the others. */
+    private enum Rival {
+        RATIS,
+        JRAFT,
+        BFTSMART,
+        OTHER,
+        KINGCOBRA;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A row that may be measured. */
+    private record Candidate(Rival rival, String row, GroupSpec group, Traffic traffic) {
+        String name() {
+            return rival + "-" + row;
+        }
+    }
+
+    private final Stage stage;
+    private final Settings settings;
+    private final Map<Rival, BenchJvm> jvms = new EnumMap<>(Rival.class);
+
+    Comparison(Stage stage, Settings settings) {
+        this.stage = stage;
+        this.settings = settings;
+    }
+
+    /** Rate, latency, and the cost of a dead or a slow leader. */
+    List<BenchRow> summary() {
+        List<BenchRow> rows = new ArrayList<>();
+        GroupSpec group = GroupSpec.of(Kind.TLS, true);
+        for (int clients : clientCounts()) {
+            rows.addAll(contest(
+                    "TLS, with fsync, " + waiting(clients),
+                    clients,
+                    builds(build -> new Candidate(build, "tls-" + clients, group, Traffic.CLOSED))));
+        }
+        Optional<Spread> pause = stage.wants("kingcobra-crash") ? Optional.of(crashLeaders(group)) : Optional.empty();
+        stopGroups();
+        List<BenchRow> slow = slowLeader(Rival.KINGCOBRA, "rotation", CLIENTS_MAX, 1);
+        rows.addAll(slow);
+        stopGroups();
+        stage.conclude(new Summary(
+                        find(rows, "kingcobra-tls-" + CLIENTS_MAX),
+                        find(rows, "kingcobra-tls-1"),
+                        pause,
+                        slow.stream()
+                                .flatMap(row -> row.ratios().stream())
+                                .map(BenchRow.PeerRatio::times)
+                                .findFirst())
+                .sentences(GroupSpec.PROPOSAL_DELAY_MILLIS));
+        return rows;
+    }
+
+    private static Optional<BenchRow> find(List<BenchRow> rows, String name) {
+        return rows.stream().filter(row -> row.name().equals(name)).findFirst();
+    }
+
+    /** The longest wait of one client across each crash, in milliseconds. */
+    private Spread crashLeaders(GroupSpec group) {
+        stage.report("crashing leaders");
+        Load crash = jvm(Rival.KINGCOBRA).load(group, Traffic.LEADER_CRASH, 1);
+        Spread pause = Spread.of(Stream.generate(() -> crash.run(1))
+                .limit(longWindows())
+                .mapToDouble(window -> window.latencyNanos().getMaxValue() / 1e6)
+                .toArray());
+        stage.note(Figure.of("pause when the leader crashes, median", pause.median(), "ms"));
+        stage.note(Figure.of("pause when the leader crashes, longest", pause.max(), "ms"));
+        return pause;
+    }
+
+    /** All systems under one load, with and without fsync. */
+    List<BenchRow> peers() {
+        List<BenchRow> rows = new ArrayList<>();
+        for (boolean isSynced : List.of(true, false)) {
+            for (int clients : clientCounts()) {
+                String row = (isSynced ? "fsync-" : "nosync-") + clients;
+                List<Candidate> all = new ArrayList<>();
+                all.add(new Candidate(Rival.RATIS, row, GroupSpec.of(Kind.RATIS, isSynced), Traffic.CLOSED));
+                all.add(new Candidate(Rival.JRAFT, row, GroupSpec.of(Kind.JRAFT, isSynced), Traffic.CLOSED));
+                if (!isSynced) { // The artifact cannot restart from its log, so it runs without one.
+                    all.add(new Candidate(Rival.BFTSMART, row, GroupSpec.of(Kind.BFTSMART, false), Traffic.CLOSED));
+                }
+                all.addAll(
+                        builds(build -> new Candidate(build, row, GroupSpec.of(Kind.TLS, isSynced), Traffic.CLOSED)));
+                rows.addAll(contest(
+                        "sockets, " + (isSynced ? "with" : "without") + " fsync, " + waiting(clients), clients, all));
+            }
+            stopGroups();
+        }
+        Stream.of(Rival.RATIS, Rival.JRAFT, Rival.BFTSMART)
+                .filter(jvms::containsKey)
+                .map(jvms::remove)
+                .forEach(BenchJvm::close);
+        return rows;
+    }
+
+    /** Many operations in flight, without sockets or files. */
+    List<BenchRow> embedded() {
+        List<BenchRow> rows = new ArrayList<>(contest(
+                "embedded, 256 operations in flight, each signed alone; the replicas share their checks",
+                PIPELINED_CLIENTS,
+                builds(build ->
+                        new Candidate(build, "single", GroupSpec.of(Kind.EMBEDDED, false), Traffic.PIPELINED))));
+        stopGroups();
+        rows.addAll(contest(
+                "embedded, 4,000 transfers in a signed envelope; the replicas share their checks",
+                PIPELINED_CLIENTS,
+                builds(build ->
+                        new Candidate(build, "transfers", GroupSpec.of(Kind.LEDGER, false), Traffic.TRANSFERS))));
+        stopGroups();
+        return rows;
+    }
+
+    /** For each build, a group with a slow replica beside one without. */
+    List<BenchRow> slowLeaders() {
+        List<BenchRow> rows = new ArrayList<>();
+        for (Rival build : builds(Function.identity())) {
+            for (int clients : List.of(CLIENTS_MAX, 1)) {
+                rows.addAll(slowLeader(build, String.valueOf(clients), clients, longWindows()));
+            }
+            stopGroups();
+        }
+        return rows;
+    }
+
+    private List<BenchRow> slowLeader(Rival build, String suffix, int clients, int windows) {
+        return contest(
+                "embedded, " + waiting(clients) + "; in 'slow', one replica proposes " + GroupSpec.PROPOSAL_DELAY_MILLIS
+                        + " ms late",
+                clients,
+                windows,
+                List.of(
+                        new Candidate(build, "timely-" + suffix, GroupSpec.of(Kind.EMBEDDED, false), Traffic.CLOSED),
+                        new Candidate(
+                                build, "slow-" + suffix, GroupSpec.of(Kind.SLOW_LEADER, false), Traffic.ROTATION)));
+    }
+
+    /** The price of changing a correct leader. */
+    List<BenchRow> terms() {
+        List<BenchRow> rows = contest(
+                "TLS, with fsync, " + waiting(CLIENTS_MAX) + ", for one term",
+                CLIENTS_MAX,
+                List.of(
+                        new Candidate(
+                                Rival.KINGCOBRA, "permanent", GroupSpec.of(Kind.PERMANENT_LEADER, true), Traffic.TERM),
+                        new Candidate(Rival.KINGCOBRA, "terms", GroupSpec.of(Kind.TLS, true), Traffic.TERM)));
+        stopGroups();
+        return rows;
+    }
+
+    /** The cost of more replicas and of longer links. */
+    List<BenchRow> sizes() {
+        List<BenchRow> rows = new ArrayList<>();
+        for (int linkMillis : List.of(0, 20)) {
+            for (int n : List.of(4, 7, 10, 16)) {
+                GroupSpec group = new GroupSpec(Kind.TLS, n, true, linkMillis);
+                for (int clients : List.of(CLIENTS_MAX, 1)) {
+                    String row = "n" + n + "-" + linkMillis + "ms-" + clients;
+                    String title =
+                            "TLS, with fsync, " + n + " replicas, links of " + linkMillis + " ms, " + waiting(clients);
+                    rows.addAll(contest(
+                            title,
+                            clients,
+                            longWindows(),
+                            builds(build -> new Candidate(build, row, group, Traffic.CLOSED))));
+                }
+                stopGroups();
+            }
+        }
+        return rows;
+    }
+
+    /** The largest comes first, because it gets the code compiled soonest. */
+    private List<Integer> clientCounts() {
+        return settings.hasCurves() ? List.of(CLIENTS_MAX, 16, 4, 1) : List.of(CLIENTS_MAX, 1);
+    }
+
+    private static String waiting(int clients) {
+        return clients == 1 ? "1 waiting client" : clients + " waiting clients";
+    }
+
+    private int longWindows() {
+        return Math.min(LONG_WINDOWS_MAX, stage.scale().pace().windows());
+    }
+
+    private <T> List<T> builds(Function<Rival, T> each) {
+        return Stream.concat(settings.other().map(path -> Rival.OTHER).stream(), Stream.of(Rival.KINGCOBRA))
+                .map(each)
+                .toList();
+    }
+
+    private List<BenchRow> contest(String title, int clients, List<Candidate> candidates) {
+        return contest(title, clients, stage.scale().pace().windows(), candidates);
+    }
+
+    private List<BenchRow> contest(String title, int clients, int windows, List<Candidate> candidates) {
+        List<Candidate> chosen =
+                candidates.stream().filter(each -> stage.wants(each.name())).toList();
+        Pace pace = new Pace(windows, stage.scale().pace().windowMillis(), 0);
+        List<Entrant> entrants = new ArrayList<>();
+        for (Candidate each : chosen) {
+            BenchJvm jvm = jvm(each.rival());
+            boolean spansTerms = each.traffic() == Traffic.TERM || each.traffic() == Traffic.ROTATION;
+            String unit = each.traffic() == Traffic.TRANSFERS ? TransferSection.UNIT : "operations";
+            stage.report("warming up " + each.name());
+            WarmUp.run(
+                    new Entrant(
+                            each.name(),
+                            title,
+                            unit,
+                            jvm.load(each.group(), spansTerms ? Traffic.CLOSED : each.traffic(), clients)),
+                    pace.windowNanos());
+            entrants.add(new Entrant(each.name(), title, unit, jvm.load(each.group(), each.traffic(), clients)));
+        }
+        List<BenchRow> rows = new ArrayList<>();
+        for (BenchRow row : new Contest(entrants).run(pace, stage::report)) {
+            GroupSpec group = chosen.get(rows.size()).group();
+            rows.add(row.with(ImmutableMap.of(
+                    "clients", clients, "replicas", group.replicas(), "linkMillis", group.linkMillis())));
+        }
+        return rows;
+    }
+
+    private BenchJvm jvm(Rival rival) {
+        return jvms.computeIfAbsent(rival, key -> new BenchJvm(classPath(rival), settings.serviceOptions()));
+    }
+
+    private String classPath(Rival rival) {
+        return switch (rival) {
+            case RATIS, JRAFT -> ClassPaths.raft(settings.notices());
+            case OTHER -> settings.other().orElseThrow();
+            case BFTSMART, KINGCOBRA -> ClassPaths.own();
+        };
+    }
+
+    private void stopGroups() {
+        jvms.values().forEach(BenchJvm::stopGroups);
+    }
+
+    @Override
+    public void close() {
+        jvms.values().forEach(BenchJvm::close);
+    }
+}

@@ -1,0 +1,107 @@
+package org.kingcobra.bench.compare;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.peer.TemporaryFolder;
+
+/** The JVM of one system, with the tuning options of this one. It stays warm, and runs one window on each request. */
+public final class BenchJvm implements AutoCloseable {
+    /** A request may take this much longer than its window, for starts and for whole terms. */
+    private static final long OVERTIME_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    private static final int LOG_CHARACTERS_SHOWN = 600;
+
+    private final TemporaryFolder folder = TemporaryFolder.create();
+    private final Path log = folder.path().resolve("output.log");
+    private final Process process;
+
+    /**
+     * Starts the JVM. It runs the harness of this build.
+     *
+     * @param classPath of the system
+     * @param serviceOptions {@link MeasuredService.Options}, as on the command line
+     */
+    public BenchJvm(String classPath, List<String> serviceOptions) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.matches("-XX:(?!MaxRAMPercentage).*|-Xm.*|--enable-native-access.*"))
+                .forEach(command::add);
+        command.add("-Djava.io.tmpdir=" + folder.path());
+        try {
+            Path harness = folder.path().resolve("harness");
+            ClassPaths.copyHarness(harness);
+            command.addAll(List.of("-cp", harness + File.pathSeparator + classPath, BenchJvmMain.class.getName()));
+            command.addAll(serviceOptions);
+            process = new ProcessBuilder(command).redirectError(log.toFile()).start();
+        } catch (IOException e) {
+            folder.close();
+            throw new LoadFailedException("cannot start a JVM: " + e, e);
+        }
+    }
+
+    /** The group starts with the first window, and runs until {@link #stopGroups}. */
+    public Load load(GroupSpec group, Traffic traffic, int clients) {
+        return nanos -> Window.decode(ask(group.encode() + " " + traffic + " " + clients + " " + nanos, nanos));
+    }
+
+    /** An idle group uses the processor too. */
+    public void stopGroups() {
+        var unused = ask(BenchJvmMain.STOP, 0);
+    }
+
+    private String ask(String request, long nanos) {
+        CompletableFuture<Boolean> isAnswered = new CompletableFuture<Boolean>()
+                .completeOnTimeout(false, nanos + OVERTIME_NANOS_MAX, TimeUnit.NANOSECONDS);
+        var unused = isAnswered.thenAccept(inTime -> {
+            if (!inTime) {
+                process.destroyForcibly();
+            }
+        });
+        try {
+            process.outputWriter().append(request).append('\n').flush();
+            for (String line = process.inputReader().readLine();
+                    line != null;
+                    line = process.inputReader().readLine()) {
+                if (line.startsWith(BenchJvmMain.DONE)) {
+                    return line.substring(BenchJvmMain.DONE.length());
+                } else if (line.startsWith(BenchJvmMain.FAILED)) {
+                    throw new LoadFailedException(line.substring(BenchJvmMain.FAILED.length()));
+                }
+            }
+            throw new IOException("the end of its output");
+        } catch (IOException e) {
+            throw new LoadFailedException(
+                    (isAnswered.isDone() ? "its JVM gave no answer and was killed" : "its JVM has ended") + logTail(),
+                    e);
+        } finally {
+            isAnswered.complete(true);
+        }
+    }
+
+    private String logTail() {
+        try {
+            String text = new String(Files.readAllBytes(log), StandardCharsets.UTF_8).strip();
+            return text.isEmpty() ? "" : ":\n" + text.substring(Math.max(0, text.length() - LOG_CHARACTERS_SHOWN));
+        } catch (IOException e) {
+            return ", and its output cannot be read: " + e;
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+        folder.close();
+    }
+}

@@ -1,0 +1,85 @@
+package org.kingcobra.bench.compare;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.LoadFailedException;
+
+/**
+ * The program in the JVM of one system. It answers each line of standard input with one line, and ends with its input.
+ * {@code GROUP TRAFFIC CLIENTS NANOS} runs one window, and starts the group if necessary. {@code stop} stops all groups.
+ */
+public final class BenchJvmMain {
+    static final String STOP = "stop";
+    static final String DONE = "kingcobra-done ";
+    static final String FAILED = "kingcobra-failed ";
+
+    private final String[] serviceOptions;
+    private final Map<GroupSpec, MeasuredGroup> groups = new HashMap<>();
+    private final Map<String, Load> loads = new HashMap<>();
+
+    private BenchJvmMain(String[] serviceOptions) {
+        this.serviceOptions = serviceOptions;
+    }
+
+    /** The arguments are {@link MeasuredService.Options}. */
+    public static void main(String[] arguments) throws IOException {
+        PrintStream answers = System.out;
+        System.setOut(System.err);
+        BenchJvmMain jvm = new BenchJvmMain(arguments);
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String request = requests.readLine(); request != null; request = requests.readLine()) {
+            answers.println(jvm.answer(request));
+            answers.flush();
+        }
+        Runtime.getRuntime().halt(0); // Threads of a peer would keep the JVM alive.
+    }
+
+    @SuppressWarnings("IllegalCatch") // the other process reports every failure
+    private String answer(String request) {
+        try {
+            return DONE + (request.equals(STOP) ? stop() : run(request));
+        } catch (IOException | RuntimeException | LinkageError e) {
+            String reason = e instanceof LoadFailedException ? String.valueOf(e.getMessage()) : e.toString();
+            return FAILED
+                    + (e instanceof LinkageError ? "the build has another API: " : "")
+                    + reason.replaceAll("\\R", " ");
+        }
+    }
+
+    private String run(String request) throws IOException {
+        String[] words = request.split(" ", -1);
+        GroupSpec spec = GroupSpec.decode(words[0]);
+        MeasuredGroup group = groups.containsKey(spec) ? groups.get(spec) : start(spec);
+        groups.put(spec, group);
+        return loads.computeIfAbsent(
+                        request.substring(0, request.lastIndexOf(' ')),
+                        key -> group.load(Traffic.valueOf(words[1]), Integer.parseInt(words[2])))
+                .measure(Long.parseLong(words[3]))
+                .encode();
+    }
+
+    private MeasuredGroup start(GroupSpec spec) throws IOException {
+        Path folder = Files.createTempDirectory("group");
+        return switch (spec.kind()) {
+            case BFTSMART -> PeerGroup.bftsmart();
+            case RATIS -> PeerGroup.raft("RatisGroup", spec, folder);
+            case JRAFT -> PeerGroup.raft("JraftGroup", spec, folder);
+            default -> new KingCobraGroup(spec, MeasuredService.parse(serviceOptions), folder);
+        };
+    }
+
+    private String stop() {
+        loads.clear();
+        groups.values().forEach(MeasuredGroup::close);
+        groups.clear();
+        return "";
+    }
+}

@@ -1,0 +1,161 @@
+package org.kingcobra.bench.compare;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.base.Splitter;
+import com.google.common.base.Throwables;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+
+/** The class paths of the measured systems. */
+public final class ClassPaths {
+    private static final List<String> HARNESS = List.of("compare", "measure", "peer");
+    private static final String PEERS = "bench/peers";
+
+    private ClassPaths() {}
+
+    /** This build, which also has the BFT-SMaRt artifact. */
+    public static String own() {
+        return System.getProperty("java.class.path");
+    }
+
+    /** Another build: a checkout that its launcher has built, or the class path of its command line. */
+    public static String other(String given) throws UsageException {
+        String expected = "expected as --against a checkout that is built by its './kingcobra version', or the class "
+                + "path of a build, got " + SafeText.of(given);
+        try {
+            String classPath = Files.exists(Path.of(given, "kingcobra")) ? ofCheckout(Path.of(given)) : given;
+            List<URL> urls = new ArrayList<>();
+            for (String entry :
+                    Splitter.on(File.pathSeparator).omitEmptyStrings().split(classPath)) {
+                urls.add(Path.of(entry).toUri().toURL());
+            }
+            try (URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), null)) {
+                if (loader.findResource("org/kingcobra/bft/Replicas.class") == null) {
+                    throw new UsageException(expected);
+                }
+            }
+            return classPath;
+        } catch (IOException e) {
+            throw new UsageException(expected + ": " + SafeText.line(e.toString()));
+        }
+    }
+
+    private static String ofCheckout(Path checkout) throws IOException {
+        Path built = checkout.resolve("bench/target/quick");
+        return built.resolve("classes")
+                + File.pathSeparator
+                + Files.readString(built.resolve("dependencies.classpath")).strip();
+    }
+
+    /** Ratis and SOFAJRaft, without our library. Builds {@code bench/peers} first if its sources have changed. */
+    public static String raft(Consumer<String> notices) {
+        Path module = Stream.iterate(locationOf(ClassPaths.class), Objects::nonNull, Path::getParent)
+                .map(folder -> folder.resolve(PEERS))
+                .filter(folder -> Files.exists(folder.resolve("pom.xml")))
+                .findFirst()
+                .orElseThrow(() -> new LoadFailedException(
+                        "expected the sources in " + PEERS + ": run './kingcobra bench' in a checkout"));
+        Path target = module.resolve("target");
+        Path jars = target.resolve("peers.classpath");
+        try {
+            Files.createDirectories(target);
+            try (FileChannel lock = FileChannel.open(
+                    target.resolve("build.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                var unused = lock.lock();
+                if (isStale(module, jars)) {
+                    notices.accept("building " + PEERS + ", which downloads about 100 MB once");
+                    build(module, jars);
+                }
+            }
+            return Stream.of(
+                            target.resolve("classes"),
+                            Files.readString(jars).strip(),
+                            locationOf(Histogram.class),
+                            locationOf(Throwables.class))
+                    .map(Object::toString)
+                    .collect(joining(File.pathSeparator));
+        } catch (IOException e) {
+            throw new LoadFailedException("cannot build " + module + " with 'mvn' from the PATH: " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean isStale(Path module, Path jars) throws IOException {
+        if (!Files.exists(jars)) {
+            return true;
+        }
+        long built = jars.toFile().lastModified();
+        try (Stream<Path> sources = Files.walk(module.resolve("src"))) {
+            return Stream.concat(Stream.of(module.resolve("pom.xml")), sources)
+                            .anyMatch(source -> source.toFile().lastModified() > built)
+                    || Splitter.on(File.pathSeparator)
+                            .splitToStream(Files.readString(jars).strip())
+                            .anyMatch(jar -> !Files.exists(Path.of(jar)));
+        }
+    }
+
+    /** Maven writes the list of jars last, so an interrupted build is repeated. */
+    private static void build(Path module, Path jars) throws IOException {
+        Files.deleteIfExists(jars);
+        Path log = jars.resolveSibling("build.log");
+        Process maven = new ProcessBuilder("mvn", "-B", "-ntp", "process-classes")
+                .directory(module.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        if (maven.onExit().join().exitValue() != 0) {
+            throw new IOException("the build failed; see " + log);
+        }
+    }
+
+    /** Copies the packages of the harness alone: the jar that holds them would hide other classes of another build. */
+    static void copyHarness(Path to) throws IOException {
+        Path location = locationOf(ClassPaths.class);
+        if (Files.isDirectory(location)) {
+            copyHarness(location, to);
+        } else {
+            try (FileSystem jar = FileSystems.newFileSystem(location)) {
+                copyHarness(jar.getPath("/"), to);
+            }
+        }
+    }
+
+    private static void copyHarness(Path root, Path to) throws IOException {
+        for (String name : HARNESS) {
+            try (Stream<Path> files = Files.walk(root.resolve("org/kingcobra/bench/" + name))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    Path copy = to.resolve(root.relativize(file).toString());
+                    Files.createDirectories(copy.getParent());
+                    Files.copy(file, copy);
+                }
+            }
+        }
+    }
+
+    private static Path locationOf(Class<?> type) {
+        try {
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (URISyntaxException e) {
+            throw new LoadFailedException("expected " + type + " in a folder or a jar", e);
+        }
+    }
+}

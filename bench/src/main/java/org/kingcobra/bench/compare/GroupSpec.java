@@ -1,0 +1,47 @@
+package org.kingcobra.bench.compare;
+
+/**
+ * A group to measure. A JVM keeps one group for each distinct specification.
+ *
+ * @param isSynced whether an answer waits for fsync
+ * @param linkMillis the one-way delay of every link, also between clients and replicas; for {@link Kind#TLS} only
+ */
+public record GroupSpec(Kind kind, int replicas, boolean isSynced, int linkMillis) {
+    /** How late the slow replica of {@link Kind#SLOW_LEADER} proposes. */
+    public static final int PROPOSAL_DELAY_MILLIS = 200;
+
+    /** The system, and how it is deployed. */
+    public enum Kind {
+        /** KingCobra with its default options, over loopback TLS. */
+        TLS,
+        /** As {@link #TLS}, with a term so long that the leader never changes. */
+        PERMANENT_LEADER,
+        /** KingCobra without sockets or files. */
+        EMBEDDED,
+        /** As {@link #EMBEDDED}, but the links delay the proposals of the first leader. */
+        SLOW_LEADER,
+        /** As {@link #EMBEDDED}, with the ledger as its service. */
+        LEDGER,
+        BFTSMART,
+        RATIS,
+        JRAFT
+    }
+
+    /** A group that tolerates one fault, and whose links have no delay. */
+    public static GroupSpec of(Kind kind, boolean isSynced) {
+        return new GroupSpec(kind, kind == Kind.RATIS || kind == Kind.JRAFT ? 3 : 4, isSynced, 0);
+    }
+
+    String encode() {
+        return kind + "," + replicas + "," + isSynced + "," + linkMillis;
+    }
+
+    static GroupSpec decode(String text) {
+        String[] fields = text.split(",", -1);
+        return new GroupSpec(
+                Kind.valueOf(fields[0]),
+                Integer.parseInt(fields[1]),
+                Boolean.parseBoolean(fields[2]),
+                Integer.parseInt(fields[3]));
+    }
+}

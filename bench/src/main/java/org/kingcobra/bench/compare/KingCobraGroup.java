@@ -1,0 +1,195 @@
+package org.kingcobra.bench.compare;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.kingcobra.bench.compare.GroupSpec.Kind;
+import org.kingcobra.bench.ledger.Holders;
+import org.kingcobra.bench.ledger.Purses;
+import org.kingcobra.bench.measure.ClosedLoop;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaMetrics.Count;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.runtime.GroupLauncher;
+import org.kingcobra.bft.model.Identity;
+
+/** A group of this or another build of the library, with the options that a user gets by default. */
+final class KingCobraGroup implements MeasuredGroup {
+    private static final int IN_FLIGHT = 64;
+    private static final int COINS = 1_000_000;
+    private static final int COMMAND_TRANSFERS = 4_000;
+    private static final Duration TIME_BEFORE_CRASH = Duration.ofMillis(300);
+
+    /** Each operation is signed alone. The long timeout is for large groups on few cores. */
+    static final ClientOptions CLIENT =
+            ClientOptions.DEFAULT.withEnvelopes(IN_FLIGHT, 1).withTimeouts(ClientOptions.DEFAULT.retryMillis(), 60_000);
+
+    /** Where the replicas run. */
+    interface Hosting {
+        Client connect(Identity identity);
+
+        ReplicaMetrics metrics(int replica);
+
+        void crash(int replica);
+
+        void restart(int replica);
+
+        void close();
+    }
+
+    private final GroupSpec spec;
+    private final MeasuredService service;
+    private final Hosting hosting;
+    private final List<Client> connected = new ArrayList<>();
+    private final List<Runnable> operations = new ArrayList<>();
+
+    KingCobraGroup(GroupSpec spec, MeasuredService service, Path folder) {
+        this.spec = spec;
+        this.service = service;
+        Mount[] mounts = spec.kind() == Kind.LEDGER
+                ? new Mount[] {Holders.ledger()}
+                : service.mounts().toArray(Mount[]::new);
+        this.hosting = switch (spec.kind()) {
+            case TLS -> new TlsGroup(spec, EngineSettings.DEFAULT, folder, mounts);
+            case PERMANENT_LEADER -> new TlsGroup(spec, WholeTerms.endless(), folder, mounts);
+            default -> new Embedded(spec, mounts);
+        };
+    }
+
+    @Override
+    public Load load(Traffic traffic, int clients) {
+        return switch (traffic) {
+            case CLOSED -> closedLoop(clients);
+            case TERM -> terms(clients, 1);
+            case ROTATION -> terms(clients, spec.replicas());
+            case LEADER_CRASH -> {
+                ClosedLoop loop = closedLoop(clients);
+                yield nanos -> crashLeader(loop);
+            }
+            case PIPELINED -> pipelined(clients);
+            case TRANSFERS ->
+                new Pipeline(
+                        new Pipeline.Shape(clients, 2, COMMAND_TRANSFERS),
+                        new Purses(this::connect, COINS).moving(COMMAND_TRANSFERS));
+        };
+    }
+
+    private Client connect(Identity identity) {
+        Client client = hosting.connect(identity);
+        connected.add(client);
+        return client;
+    }
+
+    private ClosedLoop closedLoop(int clients) {
+        while (operations.size() < clients) {
+            Runnable operation = service.operation().apply(connect(Identities.generate()));
+            operation.run();
+            operations.add(operation);
+        }
+        return new ClosedLoop(clients, client -> operations.get(client).run());
+    }
+
+    private Load terms(int clients, int count) {
+        ClosedLoop loop = closedLoop(clients);
+        if (spec.kind() == Kind.PERMANENT_LEADER) {
+            return nanos -> loop.run(count * WholeTerms.usual().orElseThrow().toNanos());
+        }
+        ReplicaMetrics observer = hosting.metrics(1);
+        return WholeTerms.usual()
+                .<Load>map(term -> new WholeTerms(
+                        loop,
+                        () -> observer.count(Count.COMPLETED_TERMS) + observer.count(Count.LEADER_CHANGES),
+                        count,
+                        term))
+                .orElse(loop);
+    }
+
+    private Window crashLeader(ClosedLoop loop) {
+        CompletableFuture<Integer> crashed = CompletableFuture.supplyAsync(() -> {
+            Uninterruptibles.sleepUninterruptibly(TIME_BEFORE_CRASH);
+            int leader = (int) hosting.metrics(1).level(ReplicaMetrics.Level.LEADER);
+            hosting.crash(leader);
+            Uninterruptibles.sleepUninterruptibly(TIME_BEFORE_CRASH);
+            return leader;
+        });
+        Window window = loop.runUntil(crashed::isDone);
+        hosting.restart(crashed.join());
+        return window;
+    }
+
+    private Pipeline pipelined(int count) {
+        List<Client> clients = Stream.generate(() -> connect(Identities.generate()))
+                .limit(count)
+                .toList();
+        return new Pipeline(new Pipeline.Shape(count, IN_FLIGHT, 1), (client, receipt) -> {
+            var unused = clients.get(client)
+                    .submit(Mount.STATE_MACHINE_TAG, ByteString.copyFrom(ValueTable.randomValue()))
+                    .whenComplete((reply, failure) -> {
+                        if (failure == null && reply.isDone()) {
+                            receipt.answered();
+                        } else {
+                            receipt.failed("a put failed: " + (failure == null ? reply : failure));
+                        }
+                    });
+        });
+    }
+
+    @Override
+    public void close() {
+        connected.forEach(Client::close);
+        hosting.close();
+    }
+
+    private static final class Embedded implements Hosting {
+        private final LateProposals late = new LateProposals();
+        private final ReplicaGroup group;
+
+        Embedded(GroupSpec spec, Mount... mounts) {
+            GroupOptions options = GroupOptions.DEFAULT.withClient(CLIENT);
+            group = spec.kind() == Kind.SLOW_LEADER
+                    ? GroupLauncher.embedded(spec.replicas(), options, late::around, mounts)
+                    : Replicas.embedded(spec.replicas(), options, mounts);
+        }
+
+        @Override
+        public Client connect(Identity identity) {
+            return group.client(identity);
+        }
+
+        @Override
+        public ReplicaMetrics metrics(int replica) {
+            return group.metrics(replica);
+        }
+
+        @Override
+        public void crash(int replica) {
+            group.crash(replica);
+        }
+
+        @Override
+        public void restart(int replica) {
+            group.restart(replica);
+        }
+
+        @Override
+        public void close() {
+            group.close();
+            late.close();
+        }
+    }
+}

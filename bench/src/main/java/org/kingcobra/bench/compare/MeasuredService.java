@@ -1,0 +1,125 @@
+package org.kingcobra.bench.compare;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import java.lang.reflect.Constructor;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.StateMachine;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.UsageException;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The services of a measured KingCobra group, and the operation that its clients repeat.
+ *
+ * @param operation makes the operation of one client; it returns when the group has answered
+ */
+public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> operation) {
+    private static final String OPERATION =
+            "a public class that implements Consumer<Client> and makes one call to the service";
+
+    /** The options that name a user's service and its operation. */
+    public static final class Options {
+        @Mixin
+        private ServiceOptions services = new ServiceOptions();
+
+        @Option(names = "--operation", paramLabel = "CLASS", description = "with --service: " + OPERATION)
+        private @Nullable String operation;
+
+        /** Whether the user has named neither. */
+        public boolean isEmpty() {
+            return services.isEmpty() && operation == null;
+        }
+
+        /** The user's service, or the table that all compared systems run. */
+        public MeasuredService load() throws UsageException {
+            if (isEmpty()) {
+                return table();
+            } else if (services.isEmpty()) {
+                throw new UsageException("expected --service CLASS with --operation");
+            } else if (operation == null) {
+                throw new UsageException("expected --operation CLASS with --service: " + OPERATION
+                        + ". Try: --service org.kingcobra.shop.Inventory --operation org.kingcobra.shop.Restocking");
+            }
+            List<Mount> mounts = services.named();
+            Constructor<?> constructor = constructor(operation);
+            return new MeasuredService(mounts, client -> operation(constructor, client));
+        }
+    }
+
+    static MeasuredService parse(String... arguments) {
+        try {
+            return arguments.length == 0
+                    ? table()
+                    : CommandLine.populateCommand(new Options(), arguments).load();
+        } catch (UsageException e) {
+            throw new LoadFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Loading the services has made their class loader that of the thread. */
+    private static Constructor<?> constructor(String name) throws UsageException {
+        try {
+            return Class.forName(name, true, Thread.currentThread().getContextClassLoader())
+                    .asSubclass(Consumer.class)
+                    .getConstructor();
+        } catch (ClassNotFoundException | LinkageError e) {
+            throw new UsageException(
+                    SafeText.line("cannot load " + name + ": name its jars or folders with --class-path (" + e + ")"));
+        } catch (ClassCastException | NoSuchMethodException e) {
+            throw new UsageException(SafeText.line("expected as --operation " + OPERATION
+                    + ", with a public constructor without parameters, got " + name));
+        }
+    }
+
+    @SuppressWarnings("unchecked") // another type than Client fails in the first call
+    private static Runnable operation(Constructor<?> constructor, Client client) {
+        try {
+            Consumer<Client> operation = (Consumer<Client>) constructor.newInstance();
+            return () -> operation.accept(client);
+        } catch (ReflectiveOperationException e) {
+            throw new LoadFailedException(
+                    "cannot create " + constructor.getName() + ": " + Throwables.getRootCause(e), e);
+        }
+    }
+
+    private static MeasuredService table() {
+        return new MeasuredService(
+                List.of(Mount.of(TableMachine::new)),
+                client ->
+                        ValueTable.putting(value -> client.execute(Mount.STATE_MACHINE_TAG, ByteString.copyFrom(value))
+                                .orThrow()
+                                .result()
+                                .toByteArray()));
+    }
+
+    private static final class TableMachine implements StateMachine {
+        private final ValueTable table = new ValueTable();
+
+        @Override
+        public Reply apply(Ordered command) {
+            return Reply.done(ByteString.copyFrom(table.apply(command.payload().toByteArray())));
+        }
+
+        @Override
+        public ByteString snapshot() {
+            return ByteString.copyFrom(table.bytes());
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {
+            snapshot.copyTo(table.bytes(), 0);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package org.kingcobra.bench.compare;
+
+import com.google.common.base.Throwables;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.kingcobra.bench.measure.ClosedLoop;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.peer.BareGroup;
+import org.kingcobra.bench.peer.BundledClients;
+
+/** A group of another library, which replicates a {@link ValueTable}. */
+final class PeerGroup implements MeasuredGroup {
+    private final Supplier<UnaryOperator<byte[]>> connect;
+    private final AutoCloseable group;
+    private final List<Runnable> operations = new ArrayList<>();
+
+    private PeerGroup(Supplier<UnaryOperator<byte[]>> connect, AutoCloseable group) {
+        this.connect = connect;
+        this.group = group;
+    }
+
+    static PeerGroup bftsmart() {
+        BareGroup group = BareGroup.start(ValueTable::new);
+        return new PeerGroup(() -> new BundledClients(group, 1).client(0), group);
+    }
+
+    /** Starts a class of {@code bench/peers}. The two modules share only types of the JDK; its package-info has the contract. */
+    @SuppressWarnings("unchecked")
+    static PeerGroup raft(String name, GroupSpec spec, Path folder) {
+        Supplier<UnaryOperator<byte[]>> tables = ValueTable::new;
+        try {
+            Object group = Class.forName("org.kingcobra.peers." + name)
+                    .getConstructor(Path.class, List.class, boolean.class, Supplier.class)
+                    .newInstance(folder, LoopbackPorts.free(spec.replicas()), spec.isSynced(), tables);
+            return new PeerGroup((Supplier<UnaryOperator<byte[]>>) group, (AutoCloseable) group);
+        } catch (ReflectiveOperationException e) {
+            throw new LoadFailedException(name + " did not start: " + Throwables.getRootCause(e), e);
+        }
+    }
+
+    @Override
+    public Load load(Traffic traffic, int clients) {
+        if (traffic != Traffic.CLOSED) {
+            throw new LoadFailedException("expected a closed loop for a peer, got " + traffic);
+        }
+        while (operations.size() < clients) {
+            Runnable operation = ValueTable.putting(connect.get());
+            operation.run();
+            operations.add(operation);
+        }
+        return new ClosedLoop(clients, client -> operations.get(client).run());
+    }
+
+    @Override
+    @SuppressWarnings("IllegalCatch") // AutoCloseable declares it
+    public void close() {
+        try {
+            group.close();
+        } catch (Exception e) {
+            throw new LoadFailedException("the peer did not stop: " + e, e);
+        }
+    }
+}

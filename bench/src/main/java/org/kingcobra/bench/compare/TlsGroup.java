@@ -1,0 +1,99 @@
+package org.kingcobra.bench.compare;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Identity;
+
+/** Replicas in this JVM that reach each other and their clients only over loopback TLS. */
+final class TlsGroup implements KingCobraGroup.Hosting {
+    private static final Duration READY_TIME_MAX = Duration.ofMinutes(2);
+
+    private final GroupConfig config;
+    private final ReplicaOptions options;
+    private final Mount[] mounts;
+    private final List<Integer> listening;
+    private final Optional<DelayRelay> relay;
+    private final List<ReplicaServer> servers = new ArrayList<>();
+
+    TlsGroup(GroupSpec spec, EngineSettings settings, Path folder, Mount... mounts) {
+        int n = spec.replicas();
+        List<Integer> ports = LoopbackPorts.free(2 * n);
+        this.mounts = mounts;
+        this.config = GroupConfig.create(
+                folder, ports.subList(0, n).stream().map(TlsGroup::address).toList());
+        this.options = ReplicaOptions.DEFAULT
+                .withDurability(spec.isSynced() ? Durability.DURABLE : Durability.ASYNC)
+                .withSettings(settings);
+        this.relay = spec.linkMillis() == 0 ? Optional.empty() : Optional.of(new DelayRelay(spec.linkMillis()));
+        this.listening = relay.isPresent() ? ports.subList(n, 2 * n) : ports.subList(0, n);
+        for (int id = 0; id < n; id++) {
+            if (relay.isPresent()) {
+                relay.get().forward(ports.get(id), listening.get(id));
+            }
+            servers.add(join(id));
+        }
+        servers.forEach(TlsGroup::awaitReady);
+    }
+
+    private static Address address(int port) {
+        return new Address(LoopbackPorts.HOST, port);
+    }
+
+    private ReplicaServer join(int id) {
+        return Replicas.join(config, id, options.withListen(address(listening.get(id))), mounts);
+    }
+
+    private static void awaitReady(ReplicaServer server) {
+        try {
+            if (!server.awaitReady(READY_TIME_MAX)) {
+                throw new LoadFailedException("expected replica " + server.id() + " to become ready, but it is "
+                        + server.metrics().health());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LoadFailedException("interrupted while a replica starts", e);
+        }
+    }
+
+    @Override
+    public Client connect(Identity identity) {
+        return Clients.connect(config, identity, KingCobraGroup.CLIENT);
+    }
+
+    @Override
+    public ReplicaMetrics metrics(int replica) {
+        return servers.get(replica).metrics();
+    }
+
+    @Override
+    public void crash(int replica) {
+        servers.get(replica).crash();
+    }
+
+    @Override
+    public void restart(int replica) {
+        servers.set(replica, join(replica));
+        awaitReady(servers.get(replica));
+    }
+
+    @Override
+    public void close() {
+        servers.forEach(ReplicaServer::crash);
+        relay.ifPresent(DelayRelay::close);
+    }
+}

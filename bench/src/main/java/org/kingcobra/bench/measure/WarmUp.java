@@ -1,0 +1,20 @@
+package org.kingcobra.bench.measure;
+
+/** Warms up each system for as long as it needs. One fixed time would measure the compiler in the system with most code. */
+public final class WarmUp {
+    static final int WINDOWS_MAX = 20;
+
+    private static final double COMPILER_SHARE_MAX = 0.1;
+
+    private WarmUp() {}
+
+    /** Runs windows until the JIT compiler takes less than a tenth of the CPU time in one, and 20 at most. */
+    public static void run(Contest.Entrant entrant, long windowNanos) {
+        for (int i = 0; i < WINDOWS_MAX; i++) {
+            CpuTime cpu = entrant.measure(windowNanos).cpu();
+            if (cpu.compilerNanos() >= 0 && cpu.compilerNanos() < COMPILER_SHARE_MAX * cpu.nanos()) {
+                return;
+            }
+        }
+    }
+}
