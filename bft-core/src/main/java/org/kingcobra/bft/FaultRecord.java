@@ -97,16 +97,21 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
             return Optional.empty();
         }
         String subject = "Convicted voters: " + convicted + ". ";
-        boolean hasReplaced =
-                convictions.stream().anyMatch(each -> each.replacedBy().isPresent());
+        long replaced = convictions.stream()
+                .filter(each -> each.replacedBy().isPresent())
+                .count();
         int f = size().f();
-        if (convicted.size() > f || (replacementsLeft == 0 && hasReplaced)) {
+        if (convicted.size() > f || (replacementsLeft == 0 && convicted.size() + replaced > f)) {
             return Optional.of(
                     subject + "More than f = " + f + " replicas have been convicted, so a service is probably"
                             + " not deterministic. The group skips only " + f + " as leader, and replaces "
                             + (replacementsLeft == 0 ? "no more" : "at most " + replacementsLeft + " more")
                             + ". Check the services first. Then run 'kingcobra reconfigure lift ID REASON' for each sound"
                             + " replica, and 'kingcobra reconfigure resume' to let standbys replace the others.");
+        } else if (replacementsLeft == 0 && !standbys().isEmpty()) {
+            return Optional.of(
+                    subject + "The standbys wait for the authority. Run 'kingcobra reconfigure resume' to let"
+                            + " a standby take over, or 'lift' if the cause is mended.");
         } else if (standbys().isEmpty()) {
             return Optional.of(subject + "The group has no standby. Run 'kingcobra reconfigure replace',"
                     + " or 'lift' if the cause is mended.");

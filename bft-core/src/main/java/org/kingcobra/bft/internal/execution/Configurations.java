@@ -100,7 +100,8 @@ final class Configurations {
         return chain.newest().standbyThatVotesIn(proposal().configuration()).isPresent();
     }
 
-    private boolean isOpenTakeOver() {
+    /** Whether a standby has made the proposal, and it still lacks consent. */
+    boolean isOpenTakeOver() {
         return lacksConsent() && isTakeOver();
     }
 

@@ -19,9 +19,7 @@ import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
@@ -189,20 +187,12 @@ final class Convictions {
         evidence.remove(oldest);
     }
 
-    /** On the authority's command, if the key is convicted: record the reason, and trust the key again. */
-    Reply lift(Ordered command, LiftProto lift) {
-        Optional<Conviction> found = Optional.of(lift.getKey())
-                .filter(key -> key.size() == ClientId.BYTES)
-                .flatMap(key -> newestOf(new ClientId(key)))
-                .filter(known -> known.lift().isEmpty());
-        if (found.isEmpty()) {
-            return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "the key is not convicted");
-        } else if (lift.getReason().isEmpty() || lift.getReasonBytes().size() > AuthorityCommands.REASON_BYTES_MAX) {
-            return Reply.malformed("expected a reason of 1 to " + AuthorityCommands.REASON_BYTES_MAX + " bytes");
-        }
-        Conviction.Lift lifted = new Conviction.Lift(command.sequence(), time(command), lift.getReason());
-        byNumber.put(found.get().number(), completed(found.get(), Optional.of(lifted), Optional.empty()));
-        return Reply.DONE;
+    /** On the authority's command: record the reason, and trust the key again. Returns whether it was convicted. */
+    boolean lift(Ordered command, ClientId key, String reason) {
+        Optional<Conviction> found = newestOf(key).filter(known -> known.lift().isEmpty());
+        Conviction.Lift lifted = new Conviction.Lift(command.sequence(), time(command), reason);
+        found.ifPresent(known -> byNumber.put(known.number(), completed(known, Optional.of(lifted), Optional.empty())));
+        return found.isPresent();
     }
 
     /** The members that are convicted, in the order of their convictions. */

@@ -21,7 +21,9 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ClockReading;
 import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.OrderedRead;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.Rejoin;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.AuthorityCommands;
@@ -233,7 +235,7 @@ public final class HostCommands {
     /** The effect of each command of the authority. {@link Approvals} has checked the keys and the configuration. */
     private Reply applyApproved(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
         return switch (command.getCommandCase()) {
-            case RECONFIGURE -> state.configurations.reconfigure(command.getReconfigure());
+            case RECONFIGURE -> reconfigure(command.getReconfigure());
             case AUTHORITY -> transfer(ordered, command.getAuthority());
             case CLIENT_POLICY -> state.permitted.serve(command.getClientPolicy(), services);
             case PERMIT -> state.permitted.edit(ordered, command.getPermit(), /* permits= */ true);
@@ -241,10 +243,34 @@ public final class HostCommands {
             case UPGRADE ->
                 state.versions.order(
                         command.getUpgrade().getTag(), command.getUpgrade().getVersion(), ordered.sequence());
-            case LIFT -> state.convictions.lift(ordered, command.getLift());
+            case LIFT -> lift(ordered, command.getLift());
             case RESUME -> state.sanctions.resume();
             case RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
         };
+    }
+
+    /** A standby would repeat a withdrawn take-over at once, so the withdrawal also pauses the standbys. */
+    private Reply reconfigure(ReconfigureProto change) {
+        if (change.getKind() == ReconfigureProto.Kind.WITHDRAW && state.configurations.isOpenTakeOver()) {
+            state.sanctions.pause();
+        }
+        return state.configurations.reconfigure(change);
+    }
+
+    /** A sanction ends also at a replica that lacks the conviction, because the membership must be equal at all. */
+    private Reply lift(Ordered ordered, LiftProto lift) {
+        if (lift.getKey().size() != ClientId.BYTES
+                || lift.getReason().isEmpty()
+                || lift.getReasonBytes().size() > AuthorityCommands.REASON_BYTES_MAX) {
+            return Reply.malformed(
+                    "expected a public key, and a reason of 1 to " + AuthorityCommands.REASON_BYTES_MAX + " bytes");
+        }
+        ClientId key = new ClientId(lift.getKey());
+        boolean wasConvicted = state.convictions.lift(ordered, key, lift.getReason());
+        boolean wasSanctioned = state.sanctions.lift(key);
+        return wasConvicted || wasSanctioned
+                ? Reply.DONE
+                : Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "the key is not convicted");
     }
 
     /** A sender that gives up its own key goes on the list of clients, so that it can still learn of the outcome. */

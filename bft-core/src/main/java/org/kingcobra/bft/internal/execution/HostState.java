@@ -99,6 +99,9 @@ final class HostState {
         space.work().start(Long.MAX_VALUE);
         convictions.batches.add(batch);
         Memberships now = memberships.get();
+        if (now.last().configuredAt() == sequence) {
+            sanctions.countConfirmations();
+        }
         if (sequence >= now.last().firstSequence()
                 && !sanctions.skipped().equals(now.last().skipped())) {
             memberships.set(now.skipping(sanctions.skipped(), sequence, rules));

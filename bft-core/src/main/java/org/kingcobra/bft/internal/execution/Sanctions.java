@@ -2,7 +2,9 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -31,6 +33,8 @@ final class Sanctions {
     /** A standby has caught up if the group is at most so many batches ahead when it executes the standby's command. */
     static final int STANDBY_LAG_BATCHES_MAX = 1_024;
 
+    private static final long PAUSED = -1;
+
     private final Configurations configurations;
 
     /** The list in force: public keys, one after the other, in the order of their convictions. */
@@ -39,7 +43,7 @@ final class Sanctions {
     /** The latest list of each voter, if it differs from the one in force. */
     private final ReplicatedMap<ClientId, ByteString> confirmations;
 
-    /** The configuration in which the authority last resumed replacements. */
+    /** The configuration in which the authority last resumed replacements, or {@link #PAUSED}. */
     private final ReplicatedCell<Long> resumedIn;
 
     Sanctions(StateSpace space, Configurations configurations) {
@@ -80,21 +84,46 @@ final class Sanctions {
         } else if (list.size() % ClientId.BYTES != 0 || list.size() > GroupSize.MAX_REPLICAS * ClientId.BYTES) {
             return Reply.malformed("expected at most " + GroupSize.MAX_REPLICAS + " public keys");
         }
-        ByteString keys = ByteString.copyFrom(list.asReadOnlyByteBuffer());
-        confirmations.put(voter, keys);
-        long equal = confirmations.view().entrySet().stream()
-                .filter(each -> isVoter(each.getKey()) && each.getValue().equals(keys))
-                .count();
-        if (equal >= newest().size().quorum()) {
-            inForce.set(keys);
-            configurations.withdrawTakeOverUnless(sanctioned()::contains);
-        }
+        confirmations.put(voter, ByteString.copyFrom(list.asReadOnlyByteBuffer()));
+        countConfirmations();
+        return Reply.DONE;
+    }
+
+    /** After a confirmation, and when a configuration begins, because its quorum may be smaller. */
+    void countConfirmations() {
+        List<ByteString> lists = confirmations.view().entrySet().stream()
+                .filter(each -> isVoter(each.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+        lists.stream()
+                .filter(keys ->
+                        Collections.frequency(lists, keys) >= newest().size().quorum())
+                .findFirst()
+                .ifPresent(this::putInForce);
         for (ClientId key : List.copyOf(confirmations.view().keySet())) {
             if (!isVoter(key) || confirmations.get(key).orElseThrow().equals(inForce.get())) {
                 confirmations.remove(key);
             }
         }
-        return Reply.DONE;
+    }
+
+    private void putInForce(ByteString keys) {
+        inForce.set(keys);
+        configurations.withdrawTakeOverUnless(sanctioned()::contains);
+    }
+
+    /**
+     * On the authority's command: take a key off the list at once, so that no take-over can overtake the lift. The voters
+     * then confirm their lists again. Returns whether the key was on the list.
+     */
+    boolean lift(ClientId key) {
+        if (!sanctioned().contains(key)) {
+            return false;
+        }
+        putInForce(
+                encode(sanctioned().stream().filter(other -> !other.equals(key)).toList()));
+        List.copyOf(confirmations.view().keySet()).forEach(confirmations::remove);
+        return true;
     }
 
     /** The voters that must not lead: the first f of the list. So at least 2f+1 remain. */
@@ -110,7 +139,14 @@ final class Sanctions {
 
     /** f, less the replacements since the authority last resumed them. */
     int replacementsLeft() {
-        return (int) Math.max(0, newest().size().f() - configurations.takeOversAfter(resumedIn.get()));
+        return resumedIn.get() == PAUSED
+                ? 0
+                : (int) Math.max(0, newest().size().f() - configurations.takeOversAfter(resumedIn.get()));
+    }
+
+    /** Allows no replacement until the authority resumes them. */
+    void pause() {
+        resumedIn.set(PAUSED);
     }
 
     /** On the authority's command: allow f further replacements. */

@@ -101,6 +101,16 @@ class ConvictionsTest {
         }
     }
 
+    /** The voters confirm a conviction that this host has not recorded. */
+    private void confirmOnTrust(int replica, int... voters) {
+        for (int voter : voters) {
+            group.order(
+                            KEYS.get(voter),
+                            HostCommands.confirmConvicted(KEYS.get(replica).id().key()))
+                    .orThrow();
+        }
+    }
+
     private void sanction(int replica) {
         convict(replica);
         confirm(0, 1, 2, 3, 4, 5);
@@ -225,9 +235,7 @@ class ConvictionsTest {
     /** The convicted replica itself has such a state, because its own history refutes none of its replies. */
     @Test
     void aHostWithoutTheConvictionFollowsTheQuorum() {
-        ByteString confirmation = HostCommands.confirmConvicted(KEYS.get(3).id().key());
-        List.of(0, 1, 2)
-                .forEach(voter -> group.order(KEYS.get(voter), confirmation).orThrow());
+        confirmOnTrust(3, 0, 1, 2);
         assertEquals(List.of(3), skipped());
     }
 
@@ -323,10 +331,69 @@ class ConvictionsTest {
         takeOver(4).orThrow();
         group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
                 .orThrow();
-        confirm(0, 2, 3);
-        assertFalse(group.host.proposalLacksConsent());
+        assertFalse(group.host.proposalLacksConsent(), "consents that are on their way find no proposal");
+        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
         assertEquals(0, group.host.configuration().number());
+    }
+
+    /** The membership must not depend on the convictions, which may differ between the replicas. */
+    @Test
+    void aHostWithoutTheConvictionFollowsALift() {
+        confirmOnTrust(3, 0, 1, 2);
+        group.idle(WINDOW);
+        group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(3).id(), "a test"))
+                .orThrow();
+        assertEquals(List.of(), skipped());
+    }
+
+    @Test
+    void aLiftDropsTheConfirmationsThatNameItsKey() {
+        sanction(1);
+        convict(2);
+        confirm(0, 3);
+        ByteString late = group.host.toConfirm(KEYS.get(2).id()).orElseThrow();
+        group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
+                .orThrow();
+        group.order(KEYS.get(2), late).orThrow();
+        group.idle(WINDOW);
+        assertEquals(List.of(), skipped());
+        confirm(0, 2, 3);
+        assertEquals(List.of(2), skipped());
+    }
+
+    @Test
+    void aWithdrawnTakeOverStaysAwayUntilTheAuthorityResumes() {
+        sanction(1);
+        takeOver(4).orThrow();
+        group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
+        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        assertTrue(group.host.faultRecord().advice().orElseThrow().contains("resume"));
+
+        group.order(AUTHORITY, AuthorityCommands.resume()).orThrow();
+        takeOver(4).orThrow();
+    }
+
+    @Test
+    void aWithdrawnReplacementStopsNoStandby() {
+        sanction(1);
+        group.order(AUTHORITY, AuthorityCommands.replace(1, KEYS.get(6).id(), ""))
+                .orThrow();
+        group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
+        takeOver(4).orThrow();
+    }
+
+    @Test
+    void confirmationsAreCountedAgainWhenTheQuorumShrinks() {
+        group.change(AuthorityCommands.add(6, KEYS.get(6).id(), ""));
+        group.order(KEYS.get(6), HostCommands.rejoin(OTHER.bytes())).orThrow();
+        group.endorseAll();
+        assertEquals(4, group.host.configuration().size().quorum());
+        confirmOnTrust(3, 0, 1, 2);
+        assertEquals(List.of(), skipped());
+
+        group.change(AuthorityCommands.remove(6, /* mayLowerF= */ false));
+        assertEquals(List.of(3), skipped());
     }
 
     @Test
