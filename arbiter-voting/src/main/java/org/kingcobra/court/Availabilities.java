@@ -14,9 +14,10 @@ final class Availabilities {
     /**
      * @param newestRequested the {@link RequestTerms#number} of the last request to the member
      * @param newestAnswered the highest such number among its replies
+     * @param isDeclining whether it has declined a request since its last reply
      */
-    private record Activity(int qosMillionths, long newestRequested, long newestAnswered) {
-        static final Activity NEW = new Activity(Qos.INITIAL_MILLIONTHS, 0, 0);
+    private record Activity(int qosMillionths, long newestRequested, long newestAnswered, boolean isDeclining) {
+        static final Activity NEW = new Activity(Qos.INITIAL_MILLIONTHS, 0, 0, /* isDeclining= */ false);
     }
 
     private final Members members;
@@ -29,7 +30,9 @@ final class Availabilities {
     }
 
     void requested(RequestTerms terms) {
-        update(terms.provider(), old -> new Activity(old.qosMillionths, terms.number(), old.newestAnswered));
+        update(
+                terms.provider(),
+                old -> new Activity(old.qosMillionths, terms.number(), old.newestAnswered, old.isDeclining));
     }
 
     void replied(RequestTerms terms, Invocation call) {
@@ -41,14 +44,24 @@ final class Availabilities {
                 old -> new Activity(
                         Qos.afterReply(old.qosMillionths, latencyMillis, frameMillis),
                         old.newestRequested,
-                        Math.max(old.newestAnswered, terms.number())));
+                        Math.max(old.newestAnswered, terms.number()),
+                        /* isDeclining= */ false));
     }
 
-    /** A request has ended without a reply, or a dispute is lost. */
+    /** A request has expired, or a dispute is lost. */
     void failed(ClientId seller) {
         update(
                 seller,
-                old -> new Activity(Qos.afterFailure(old.qosMillionths), old.newestRequested, old.newestAnswered));
+                old -> new Activity(
+                        Qos.afterFailure(old.qosMillionths), old.newestRequested, old.newestAnswered, old.isDeclining));
+    }
+
+    /** Junk orders cost their buyer nothing, so a decline leaves the QoS as it is. */
+    void declined(ClientId seller) {
+        update(
+                seller,
+                old -> new Activity(
+                        old.qosMillionths, old.newestRequested, old.newestAnswered, /* isDeclining= */ true));
     }
 
     private void update(ClientId seller, UnaryOperator<Activity> change) {
@@ -59,6 +72,12 @@ final class Availabilities {
 
     int qosMillionths(ClientId key) {
         return activities.getOrDefault(key, Activity.NEW).qosMillionths;
+    }
+
+    /** A broken seller declines at once and has no open requests. With its whole QoS it would get every order. */
+    int routingWeight(ClientId seller) {
+        Activity activity = activities.getOrDefault(seller, Activity.NEW);
+        return activity.isDeclining ? activity.qosMillionths / 2 : activity.qosMillionths;
     }
 
     long newestRequested(ClientId seller) {

@@ -48,6 +48,12 @@ public final class Court implements StandingRegistry, MarketCourt {
     /** A record takes about ten look-ups, and most of them find nothing. The kit charges too little for those. */
     private static final int STEPS_PER_RECORD = 768;
 
+    /** The {@link CourtLimits} that tests make smaller. */
+    record Capacity(int members, int tradesAndCases, int questions) {
+        static final Capacity USUAL =
+                new Capacity(CourtLimits.MEMBERS, CourtLimits.TRADES_AND_CASES, CourtLimits.QUESTIONS);
+    }
+
     private final CourtRules rules;
     private final Treasury treasury;
     private final Members members;
@@ -57,21 +63,26 @@ public final class Court implements StandingRegistry, MarketCourt {
     private final Fees fees;
     private final PriceNotes notes;
 
-    private Court(Definition service, CourtRules rules, int tradesMax) {
+    private Court(Definition service, CourtRules rules, Capacity capacity) {
         this.rules = rules;
         service.capacity(
                 Long.MAX_VALUE); // The CourtLimits bound the maps. A quota could keep a party from its defence.
         treasury = new Treasury(service);
-        members = new Members(service, rules, treasury);
+        members = new Members(service, rules, treasury, capacity.members());
         availabilities = new Availabilities(service, members);
         verdicts = new Verdicts(service, rules.authority(), members, treasury);
         scores = new Scores(service, verdicts::alarm);
         fees = new Fees(service, rules.feePerSeat(), members, treasury);
         notes = new PriceNotes(service, members);
         CaseList cases = new CaseList(service, rules.responseTime());
-        DisputeWindows windows = new DisputeWindows(service, availabilities, scores, cases::size, tradesMax);
+        DisputeWindows windows =
+                new DisputeWindows(service, availabilities, scores, cases::size, capacity.tradesAndCases());
         Procedure procedure = new Procedure(
-                service, rules, new Procedure.Parts(members, availabilities, scores, verdicts, windows), cases, fees);
+                service,
+                rules,
+                new Procedure.Parts(members, availabilities, scores, verdicts, windows, fees),
+                cases,
+                capacity.questions());
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);
 
@@ -101,12 +112,11 @@ public final class Court implements StandingRegistry, MarketCourt {
 
     /** Where every replica of a group mounts its court. */
     public static Mount mount(CourtRules rules) {
-        return mount(rules, CourtLimits.TRADES_AND_CASES);
+        return mount(rules, Capacity.USUAL);
     }
 
-    /** @param tradesMax in place of {@link CourtLimits#TRADES_AND_CASES} */
-    static Mount mount(CourtRules rules, int tradesMax) {
-        return Services.mount(TAG, NAME, service -> new Court(service, rules, tradesMax))
+    static Mount mount(CourtRules rules, Capacity capacity) {
+        return Services.mount(TAG, NAME, service -> new Court(service, rules, capacity))
                 .withConfiguration(Digest.of(RecordCodec.of(CourtRules.class).encode(rules))
                         .bytes());
     }
@@ -168,8 +178,8 @@ public final class Court implements StandingRegistry, MarketCourt {
     }
 
     @Override
-    public int qosMillionths(ClientId seller) {
-        return availabilities.qosMillionths(seller);
+    public int routingWeight(ClientId seller) {
+        return availabilities.routingWeight(seller);
     }
 
     /** The record of any key. */
@@ -180,7 +190,7 @@ public final class Court implements StandingRegistry, MarketCourt {
                 standing(key),
                 members.bond(key),
                 members.leavesAt(key),
-                new MemberRecord.Availability(qosMillionths(key), members.attendance(key)),
+                new MemberRecord.Availability(availabilities.qosMillionths(key), members.attendance(key)),
                 new MemberRecord.Integrity(members.sentence(key), scores.of(key)),
                 notes.of(key));
     }

@@ -4,7 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 /** How much the court keeps. All of it together takes about 800 MB of heap at the most. */
 public final class CourtLimits {
+    /** Beyond, nobody can join. The authority can enrol {@link #ARBITERS} more, so bonds cannot keep arbiters out. */
     public static final int MEMBERS = 4_096;
+
     public static final int ARBITERS = 512;
 
     /** Open cases and trades within their dispute window. Beyond, the market refuses disputable requests. */
@@ -13,7 +15,7 @@ public final class CourtLimits {
     /** A seller may have this many open requests and unobserved trades, however full the court is. */
     public static final int TRADES_OF_EACH_SELLER = 4;
 
-    /** No service can put a question while this many cases are open. */
+    /** Open questions of services. Disputes do not count. */
     public static final int QUESTIONS = 2_048;
 
     /** Trades of one seller that are not observed yet. Beyond, the market takes no disputable request for that seller. */

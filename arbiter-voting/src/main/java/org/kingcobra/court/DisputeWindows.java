@@ -166,8 +166,10 @@ final class DisputeWindows {
         // A full market ends a cheap request before its deadline. That is no fault of the seller's.
         boolean isOverdue = request.state() == RequestState.EXPIRED
                 && call.nowMicros() >= request.terms().deadlineMicros();
-        if (isOverdue || request.state() == RequestState.DECLINED) {
+        if (isOverdue) {
             availabilities.failed(request.provider());
+        } else if (request.state() == RequestState.DECLINED) {
+            availabilities.declined(request.provider());
         }
         if (isOverdue && watch.filter(Watch::isOvertaken).isPresent()) {
             open(end, denialScore(request), call);
@@ -210,8 +212,11 @@ final class DisputeWindows {
     }
 
     private Trade take(RequestId request, Invocation call) {
-        Window window = windows.require(request, CourtStatus.NOT_DISPUTABLE);
-        windows.remove(request);
+        call.require(
+                windows.contains(request),
+                CourtStatus.NOT_DISPUTABLE,
+                "the request has no open dispute window: it is unanswered, disputed or settled, or its type has none");
+        Window window = windows.remove(request).orElseThrow();
         call.cancel(window.end);
         return window.trade;
     }

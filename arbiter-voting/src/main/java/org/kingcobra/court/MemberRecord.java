@@ -64,7 +64,8 @@ public record MemberRecord(
      * A suspension.
      *
      * @param verdict the number of the verdict that it stands on
-     * @param forfeit what is left of a forfeited bond. It pays further victims, and is burnt when the sentence ends
+     * @param forfeit what is left of a forfeited bond. It is burnt when the sentence ends
+     * @param claimable the part of the forfeit that further victims can still get
      */
     public record Sentence(
             long verdict,
@@ -72,7 +73,8 @@ public record MemberRecord(
             EvidenceClass evidenceClass,
             Optional<ClientId> victim,
             Instant until,
-            long forfeit) {}
+            long forfeit,
+            long claimable) {}
 
     /**
      * The state of one sequential test.

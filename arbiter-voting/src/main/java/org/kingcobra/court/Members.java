@@ -34,14 +34,16 @@ final class Members {
 
     private final CourtRules rules;
     private final Treasury treasury;
+    private final int membersMax;
     private final ServiceMap<ClientId, Member> members;
     private final ServiceMap<ClientId, Attendance> roll;
     private final ServiceMap<ClientId, TimerId> departures;
     private final ServiceMap<ClientId, StoredSentence> sentences;
 
-    Members(Definition service, CourtRules rules, Treasury treasury) {
+    Members(Definition service, CourtRules rules, Treasury treasury, int membersMax) {
         this.rules = rules;
         this.treasury = treasury;
+        this.membersMax = membersMax;
         members = service.map("members", ClientId.class, Member.class);
         roll = service.map("roll", ClientId.class, Attendance.class);
         departures = service.map("departures", ClientId.class, TimerId.class);
@@ -78,12 +80,12 @@ final class Members {
         ClientId key = call.client();
         call.require(!sentences.contains(key), CourtStatus.SUSPENDED);
         treasury.collect(rules.bond() - bond(key), call);
-        admit(key, new Member(join.name(), rules.bond()), call);
+        admit(key, new Member(join.name(), rules.bond()), membersMax, call);
     }
 
-    private void admit(ClientId key, Member member, Invocation call) {
+    private void admit(ClientId key, Member member, int sizeMax, Invocation call) {
         if (!members.contains(key)) {
-            call.require(members.size() < CourtLimits.MEMBERS, CourtStatus.COURT_FULL);
+            call.require(members.size() < sizeMax, CourtStatus.COURT_FULL);
             call.context().broadcast(new MembershipChanged(key, /* isMember= */ true));
         }
         members.put(key, member);
@@ -120,7 +122,8 @@ final class Members {
         ClientId key = enrol.arbiter();
         if (!roll.contains(key)) {
             call.require(roll.size() < CourtLimits.ARBITERS, CourtStatus.COURT_FULL);
-            admit(key, members.getOrDefault(key, new Member("arbiter " + key.abbreviated(), 0)), call);
+            Member member = members.getOrDefault(key, new Member("arbiter " + key.abbreviated(), 0));
+            admit(key, member, membersMax + CourtLimits.ARBITERS, call);
             roll.put(key, Attendance.NEVER);
         }
     }

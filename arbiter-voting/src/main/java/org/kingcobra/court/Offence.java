@@ -74,7 +74,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
         call.call(new Prove(this, key, subject, evidence, Optional.empty()));
     }
 
-    /** As {@link #prove(Invocation, ClientId, String, ByteString)}, and the bond pays for a damage. */
+    /** As {@link #prove(Invocation, ClientId, String, ByteString)}, and up to half of the bond pays for a damage. */
     public void prove(Invocation call, ClientId key, String subject, ByteString evidence, Damage damage) {
         call.call(new Prove(this, key, subject, evidence, Optional.of(damage)));
     }

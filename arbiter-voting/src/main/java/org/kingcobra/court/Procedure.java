@@ -39,7 +39,12 @@ import org.kingcobra.request.RequestId;
 final class Procedure {
     /** The parts of the court that a case touches. */
     record Parts(
-            Members members, Availabilities availabilities, Scores scores, Verdicts verdicts, DisputeWindows windows) {}
+            Members members,
+            Availabilities availabilities,
+            Scores scores,
+            Verdicts verdicts,
+            DisputeWindows windows,
+            Fees fees) {}
 
     /**
      * @param newestRequested the seller's newest request when its turn began
@@ -53,17 +58,19 @@ final class Procedure {
     private final Parts court;
     private final CaseList cases;
     private final Fees fees;
+    private final int questionsMax;
     private final Panels panels;
     private final ServiceMap<Long, Trade> trades;
     private final ServiceMap<Long, Offence> questions;
     private final ServiceMap<Long, SellerTurn> sellerTurns;
     private final ServiceMap<Long, Done> appealsIfAbsent;
 
-    Procedure(Definition service, CourtRules rules, Parts court, CaseList cases, Fees fees) {
+    Procedure(Definition service, CourtRules rules, Parts court, CaseList cases, int questionsMax) {
         this.rules = rules;
         this.court = court;
         this.cases = cases;
-        this.fees = fees;
+        this.fees = court.fees;
+        this.questionsMax = questionsMax;
         panels = new Panels(service, rules.assumptions(), court.members);
         trades = service.map("disputed-trades", Long.class, Trade.class);
         questions = service.map("questions", Long.class, Offence.class);
@@ -91,7 +98,7 @@ final class Procedure {
 
     long ask(Offence.Ask ask, Invocation call) {
         call.require(call.nowMicros() > 0, CourtStatus.AGREED_TIME_UNKNOWN);
-        call.require(cases.size() < CourtLimits.QUESTIONS, CourtStatus.COURT_FULL);
+        call.require(questions.size() < questionsMax, CourtStatus.COURT_FULL);
         Matter matter = new Matter(
                 ask.offence().name(),
                 call.client(),

@@ -40,7 +40,8 @@ public record Verdict(
      * @param subject what the proof is about, such as a coin. One subject convicts once
      * @param evidence what was verified, or its SHA-256 if it exceeds {@link CourtLimits#EVIDENCE_BYTES}
      * @param forfeited the bond that this verdict takes
-     * @param compensation what the victim gets of that bond, or of one that was forfeited before
+     * @param compensation what the victim gets of that bond, or of one that was forfeited before. All victims together
+     *     get at most half
      */
     public record Proof(String subject, ByteString evidence, long forfeited, long compensation) implements Ground {}
 

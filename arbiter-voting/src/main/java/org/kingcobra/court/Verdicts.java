@@ -23,6 +23,23 @@ import org.kingcobra.court.MemberRecord.Sentence;
 
 /** Passes sentence on a proof or an alarm, and keeps the newest verdicts. */
 final class Verdicts {
+    /** The two amounts of a {@link Sentence}. */
+    private record Forfeit(long amount, long claimable) {
+        static Forfeit of(Optional<Sentence> sentence) {
+            return sentence.map(each -> new Forfeit(each.forfeit(), each.claimable()))
+                    .orElse(new Forfeit(0, 0));
+        }
+
+        /** Victims get at most half of a bond, because a victim may be the offender's own key. */
+        Forfeit plusBond(long bond) {
+            return new Forfeit(amount + bond, claimable + bond / 2);
+        }
+
+        Forfeit minus(long compensation) {
+            return new Forfeit(amount - compensation, claimable - compensation);
+        }
+    }
+
     private final Members members;
     private final Treasury treasury;
     private final ServiceMap<Long, Verdict> convictions;
@@ -81,9 +98,9 @@ final class Verdicts {
         ClientId key = charge.key();
         String offence = charge.offence().name();
         Optional<Sentence> earlier = members.sentence(key);
-        long available = members.bond(key) + earlier.map(Sentence::forfeit).orElse(0L);
-        long compensation =
-                Math.min(available, charge.damage().map(Offence.Damage::amount).orElse(0L));
+        Forfeit available = Forfeit.of(earlier).plusBond(members.bond(key));
+        long compensation = Math.min(
+                available.claimable, charge.damage().map(Offence.Damage::amount).orElse(0L));
         boolean isRepeated = compensation == 0
                 && earlier.filter(sentence -> sentence.evidenceClass() == EvidenceClass.PROOF)
                         .isPresent();
@@ -102,7 +119,7 @@ final class Verdicts {
         convict(
                 new Verdict(call.nextId(), call.now(), key, offence, victim, proof),
                 charge.offence().suspension(),
-                available - compensation,
+                available.minus(compensation),
                 call);
     }
 
@@ -124,20 +141,21 @@ final class Verdicts {
             convict(
                     new Verdict(call.nextId(), call.now(), score.key(), offence, score.victim(), alarm),
                     score.offence().suspension(),
-                    earlier.map(Sentence::forfeit).orElse(0L),
+                    Forfeit.of(earlier),
                     call);
         }
     }
 
     /** A sentence never gets shorter, and a proof stays its ground. */
-    private void convict(Verdict verdict, Duration suspension, long forfeit, Invocation call) {
+    private void convict(Verdict verdict, Duration suspension, Forfeit forfeit, Invocation call) {
         Sentence own = new Sentence(
                 verdict.number(),
                 verdict.offence(),
                 verdict.evidenceClass(),
                 verdict.victim(),
                 call.now().plus(suspension),
-                forfeit);
+                forfeit.amount,
+                forfeit.claimable);
         Sentence earlier = members.sentence(verdict.accused()).orElse(own);
         Sentence ground = earlier.evidenceClass() == EvidenceClass.PROOF && own.evidenceClass() != EvidenceClass.PROOF
                 ? earlier
@@ -146,7 +164,13 @@ final class Verdicts {
         members.impose(
                 verdict.accused(),
                 new Sentence(
-                        ground.verdict(), ground.offence(), ground.evidenceClass(), ground.victim(), until, forfeit),
+                        ground.verdict(),
+                        ground.offence(),
+                        ground.evidenceClass(),
+                        ground.victim(),
+                        until,
+                        forfeit.amount,
+                        forfeit.claimable),
                 call);
 
         boolean isMember = members.contains(verdict.accused());

@@ -127,7 +127,7 @@ final class Requests {
         return atThisPrice.stream()
                 .filter(offer -> !offer.provider().equals(call.client()) && maySell(offer.provider(), call))
                 .map(offer ->
-                        new Candidate(court.qosMillionths(offer.provider()), book.countOpenAt(offer.provider()), offer))
+                        new Candidate(court.routingWeight(offer.provider()), book.countOpenAt(offer.provider()), offer))
                 .min(Comparator.comparing(Candidate::preference, Comparator.reverseOrder())
                         .thenComparingLong(candidate -> candidate.offer.sinceSequence())
                         .thenComparing(candidate -> candidate.offer.provider()))

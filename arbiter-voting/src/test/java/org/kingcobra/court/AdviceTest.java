@@ -35,12 +35,14 @@ import org.kingcobra.court.CourtCommands.StoredCitation;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.MemberRecord.Note;
 import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
+import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
 
@@ -62,6 +64,19 @@ class AdviceTest {
                 .limit(3)
                 .toList();
         assertEquals(List.of(junior.key, senior.key, junior.key), chosen);
+    }
+
+    /** A broken seller declines at once. It has no open requests, so it would otherwise get every order. */
+    @Test
+    void routerAvoidsASellerFromItsDeclineUntilItsNextReply() {
+        Party senior = court.seller("senior", 0);
+        Party junior = court.seller("junior", 0);
+        IntStream.range(0, 3).forEach(order -> senior.client.call(new DeclineRequest(buyer.order(senior), "broken")));
+        ServiceRequest avoiding = buyer.order(GOODS, Optional.empty(), PRICE);
+        assertEquals(junior.key, avoiding.provider());
+        junior.reply(avoiding.id(), GOOD);
+        buyer.buy(senior, GOOD);
+        assertEquals(senior.key, buyer.order(GOODS, Optional.empty(), PRICE).provider());
     }
 
     @Test

@@ -20,18 +20,21 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.advice.Qos;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.DeleteType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
@@ -54,7 +57,8 @@ class AttackTest {
     @Test
     void floodOfTradesEndsNoWindowAndLeavesEachSellerItsShare() {
         int tradesMax = 8;
-        CourtFixture court = new CourtFixture(Collections.nCopies(5, HONEST), rules -> Court.mount(rules, tradesMax));
+        CourtFixture court = new CourtFixture(
+                Collections.nCopies(5, HONEST), rules -> Court.mount(rules, new Court.Capacity(100, tradesMax, 100)));
         Party cheat = court.seller("cheat", 0);
         Party honest = court.seller("honest", 0);
         Party puppet = court.party("puppet", 0);
@@ -122,6 +126,44 @@ class AttackTest {
     void questionAboutOneselfIsNotFree() {
         CourtFixture court = withRoll(5, 0, Services.mount(Confessional::new));
         assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.party("stranger", 0).client, new AccuseOneself());
+    }
+
+    /** A seller's own buyer gets its fees back, so such disputes cost nothing. */
+    @Test
+    void disputesLeaveRoomForQuestions() {
+        CourtFixture court = new CourtFixture(
+                Collections.nCopies(5, HONEST),
+                rules -> Court.mount(rules, new Court.Capacity(100, 100, 2)),
+                Services.mount(Confessional::new));
+        Party seller = court.seller("seller", 0);
+        Party puppet = court.party("puppet", 100);
+        IntStream.range(0, 2).forEach(trade -> puppet.dispute(puppet.buy(seller, GOOD)));
+
+        Party asker = court.party("asker", 100);
+        IntStream.range(0, 2).forEach(question -> asker.client.call(new AccuseOneself()));
+        assertRefused(CourtStatus.COURT_FULL, asker.client, new AccuseOneself());
+    }
+
+    @Test
+    void bondsLeaveRoomForArbiters() {
+        CourtFixture court = new CourtFixture(List.of(), rules -> Court.mount(rules, new Court.Capacity(2, 100, 100)));
+        Party first = court.seller("first", 0);
+        court.seller("second", 0);
+        assertRefused(CourtStatus.COURT_FULL, court.party("third", 100).client, new Join("third"));
+
+        court.authority.call(new Enrol(CourtFixture.key("arbiter")));
+        first.client.call(new Join("a new name"));
+    }
+
+    /** The buyer of a declined order gets the price back, and the court cannot tell junk from a fair order. */
+    @Test
+    void declinedJunkLowersNoQos() {
+        CourtFixture court = withRoll(0, 0);
+        Party seller = court.seller("seller", 0);
+        Party rival = court.party("rival", 0);
+        IntStream.range(0, 3).forEach(order -> seller.client.call(new DeclineRequest(rival.order(seller), "junk")));
+
+        assertEquals(Qos.INITIAL_MILLIONTHS, seller.record().availability().qosMillionths());
     }
 
     /** Two members pay their bonds in small coins, and get large ones back. One payment holds at most 4,096 coins. */

@@ -114,13 +114,13 @@ class SentenceTest {
                                 reason -> reason));
 
         Party second = court.party("second victim", 0);
-        redeem(second, promiseAndSpend(eve, 50, second));
-        assertEquals(50, second.balance());
+        redeem(second, promiseAndSpend(eve, 20, second));
+        assertEquals(20, second.balance());
         long retired = court.ledger().supply().retired();
         long minted = court.ledger().supply().minted();
         court.pass(MONTH);
         assertEquals(
-                30,
+                60,
                 court.ledger().supply().retired()
                         - retired
                         - (court.ledger().supply().minted() - minted));
@@ -130,13 +130,24 @@ class SentenceTest {
     }
 
     @Test
+    void offenderWhoIsItsOwnVictimLosesHalfOfTheBond() {
+        Party puppet = court.party("puppet", 0);
+        for (long damage : List.of(20L, 100L, 100L)) {
+            redeem(puppet, promiseAndSpend(eve, damage, puppet));
+        }
+        court.pass(MONTH);
+        court.pass(MONTH);
+        assertEquals(List.of(50L, 0L), List.of(puppet.balance(), eve.balance()));
+    }
+
+    @Test
     void bondOfALeavingMemberIsStillAtStake() {
         eve.client.call(new Leave());
         assertRefused(MarketStatus.NOT_A_MEMBER, eve.client, new RegisterOffer(GOODS, "goods", 1, 0, Optional.empty()));
         court.pass(MONTH.minusDays(1));
         redeem(victim, promiseAndSpend(eve, 100, victim));
         court.pass(MONTH);
-        assertEquals(List.of(200L, 0L), List.of(victim.balance(), eve.balance()));
+        assertEquals(List.of(150L, 0L), List.of(victim.balance(), eve.balance()));
     }
 
     @Test
