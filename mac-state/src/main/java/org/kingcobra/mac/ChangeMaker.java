@@ -33,11 +33,6 @@ final class ChangeMaker {
         this.reaper = reaper;
     }
 
-    /** Coins worth the amount, or less if the holder or the denominations do not allow it. It reads all coins. */
-    List<Integer> upTo(int holder, long amount, Stamp stamp) {
-        return collect(freeCoins(holder), amount, stamp);
-    }
-
     /**
      * Coins worth exactly the amount that may move now. The search is charged, and ends once it has found enough.
      *
@@ -128,19 +123,6 @@ final class ChangeMaker {
             chosen.addAll(breakOff(smallestLeft, left, stamp));
         }
         return chosen;
-    }
-
-    /** By denomination, lowest serial number first, so many of each as one fine can move. */
-    private List<List<Integer>> freeCoins(int holder) {
-        List<List<Integer>> free = byDenomination();
-        int end = state.coins.count() + 1;
-        for (int coin = state.coins.find(holder, 1, end); coin < end; coin = state.coins.find(holder, coin + 1, end)) {
-            List<Integer> equals = free.get(state.coins.denomination(coin));
-            if (equals.size() < COINS_MAX && isFree(coin)) {
-                equals.add(coin);
-            }
-        }
-        return free;
     }
 
     /** Breaks a coin; returns coins worth the part, or as much less as the denominations allow. */

@@ -63,7 +63,6 @@ public final class Ledger implements Service, StakeRegistry {
     private final Escrows escrows;
     private final TransactionDesk transactionDesk;
     private final Reaper reaper;
-    private final Fines fines;
     private final QueryDesk queries;
 
     public Ledger(LedgerConfiguration configuration, Definition service) {
@@ -84,7 +83,6 @@ public final class Ledger implements Service, StakeRegistry {
         transactionDesk = new TransactionDesk(state, rule, receipts, service);
         reaper = new Reaper(state, rule, space);
         ChangeMaker change = new ChangeMaker(state, reaper);
-        fines = new Fines(state, change);
         queries = new QueryDesk(state, escrows, rootProofs);
         ServicePayments payments = new ServicePayments(state, escrowDesk, change, reaper);
 
@@ -213,16 +211,6 @@ public final class Ledger implements Service, StakeRegistry {
     /** The coins are the payer's to dispose of again. */
     public LedgerStatus refund(EscrowId id) {
         return balanced(escrowDesk.refund(id));
-    }
-
-    /**
-     * Moves free coins of the offender's that are worth the amount, or all they have; breaks one of them into change where none fits.
-     * Returns the value that went over, which is less where they have less or the denominations are too large.
-     */
-    public long fine(ClientId offender, ClientId beneficiary, long amountMax, Ordered cause) {
-        long moved = fines.fine(offender, beneficiary, amountMax, cause);
-        state.books.balance();
-        return moved;
     }
 
     private LedgerStatus balanced(LedgerStatus status) {

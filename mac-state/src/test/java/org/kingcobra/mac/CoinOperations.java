@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
@@ -95,7 +96,7 @@ final class CoinOperations {
             case RETIRE -> retire(actor, named);
             case REAP -> answered(LedgerStatus.DONE, execute(PEOPLE.get(0), new Reap()));
             case ADVANCE_TIME -> advanceTime(step);
-            default -> fine(step);
+            default -> pay(step);
         }
     }
 
@@ -247,36 +248,44 @@ final class CoinOperations {
     }
 
     /** Which coins go is the ledger's choice: the model checks their value and whose they were, and follows. */
-    private void fine(Step step) {
-        int offender = step.actor() == Step.HOLDER ? 0 : step.actor();
-        long expected = Math.min(step.coin(), model.balance(offender));
+    private void pay(Step step) {
+        int payer = step.actor() == Step.HOLDER ? 0 : step.actor();
+        long amount = step.coin();
+        LedgerStatus ifCovered =
+                amount <= model.movable(payer, step.receiver()) ? LedgerStatus.DONE : LedgerStatus.AMOUNT_NOT_PAYABLE;
+        LedgerStatus expected = amount <= model.balance(payer) ? ifCovered : LedgerStatus.INSUFFICIENT_FUNDS;
         long before = model.value(Condition.FREE, -1);
-        long moved = ledger.ledger.fine(
-                PEOPLE.get(offender), PEOPLE.get(step.receiver()), step.coin(), ledger.cause(PEOPLE.get(0)));
-        ledger.commit();
-        assertEquals(expected, moved);
-        int known = model.coins.size();
-        for (int serial = 1; ledger.ledger.value(new CoinId(serial)) > 0; serial++) {
-            CoinId coin = new CoinId(serial);
-            if (serial > known) {
-                model.issue(ledger.ledger.value(coin), offender);
+        Money.Pay pay = new Money.Pay(PEOPLE.get(step.receiver()), amount);
+        Reply reply = ledger.executeAsService(PEOPLE.get(payer), pay);
+        answered(expected, reply);
+        if (expected.isDone()) {
+            followChange(payer);
+            long paid = 0;
+            for (CoinId id : NamedRequest.answer(pay, reply).orThrow()) {
+                int serial = (int) id.serial();
+                Coin coin = model.coin(serial);
+                assertEquals(LedgerStatus.DONE, model.judge(payer, serial, coin.moves(), step.receiver()));
+                coin.paidAt.add(coin.moves());
+                model.move(serial, step.receiver());
+                paid += coin.value;
             }
-            follow(serial, offender, step.receiver());
+            assertEquals(List.of(amount, before), List.of(paid, model.value(Condition.FREE, -1)));
         }
-        assertEquals(before, model.value(Condition.FREE, -1));
     }
 
-    private void follow(int serial, int offender, int beneficiary) {
-        Coin coin = model.coin(serial);
-        boolean wasHers = coin.condition == Condition.FREE && coin.holder() == offender;
-        if (wasHers && ledger.ledger.owner(new CoinId(serial)).isEmpty()) {
-            coin.condition = Condition.RETIRED;
-        }
-        int moves = ledger.ledger.path(new CoinId(serial)).hopsClaimed() - 1;
-        if (wasHers && moves > coin.moves()) {
-            coin.finedAt.add(coin.moves());
-            model.known.add(beneficiary); // a fine is no expense of the coin's
-            model.move(serial, beneficiary);
+    /** Issues the pieces of a coin that the ledger has broken, and retires that coin. */
+    private void followChange(int payer) {
+        for (int serial = 1; ledger.ledger.value(new CoinId(serial)) > 0; serial++) {
+            CoinId id = new CoinId(serial);
+            if (serial > model.coins.size()) {
+                model.issue(ledger.ledger.value(id), payer);
+            }
+            Coin coin = model.coin(serial);
+            if (coin.condition == Condition.FREE
+                    && coin.holder() == payer
+                    && ledger.ledger.owner(id).isEmpty()) {
+                coin.condition = Condition.RETIRED;
+            }
         }
     }
 

@@ -171,10 +171,10 @@ class DoubleSpendTest {
     }
 
     @Test
-    void aCoinTakenByAFineConvictsNobody() {
+    void aCoinTakenByAServiceConvictsNobody() {
         PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
-        listener.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 20, cause);
-        cast.does(CAROL, ByteString.EMPTY, Listener.TAG);
+        cast.does(ALICE, Listener.calling(new Money.Pay(BOB.id(), 20)), Listener.TAG)
+                .orThrow();
         assertEquals(Optional.of(BOB.id()), cast.ledger().owner(new CoinId(1)));
         cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, new Redeem(slip));
     }

@@ -28,7 +28,7 @@ class HopReaderTest {
     @Test
     void changeIsNoNewMoney() {
         pure.execute(Cast.MINT.id(), new Mint(100, 1, alice));
-        assertEquals(23, pure.ledger.fine(alice, bob, 23, pure.cause(bob)));
+        pure.executeAsService(alice, new Money.Pay(bob, 23)).orThrow();
         MoneyFlowGraph<ClientId> graph = MoneyFlowGraph.of(new HopReader(pure::read));
         assertEquals(
                 List.of(-100L, 77L, 23L),

@@ -18,8 +18,8 @@ final class LedgerModel {
     static final class Coin {
         final long value;
         final List<Integer> trail = new ArrayList<>();
-        /** The hops at which a fine took it from its holder. */
-        final Set<Integer> finedAt = new TreeSet<>();
+        /** The hops at which a service took it from its holder. */
+        final Set<Integer> paidAt = new TreeSet<>();
 
         Condition condition = Condition.FREE;
         /** What it did in this period. */
@@ -85,7 +85,7 @@ final class LedgerModel {
             return LedgerStatus.NOT_THE_OWNER;
         }
         if (hop < coin.moves()) {
-            return coin.trail.get(hop + 1) == receiver && !coin.finedAt.contains(hop)
+            return coin.trail.get(hop + 1) == receiver && !coin.paidAt.contains(hop)
                     ? LedgerStatus.ALREADY_TRANSFERRED
                     : LedgerStatus.HOP_GONE_BY;
         }
@@ -114,6 +114,15 @@ final class LedgerModel {
                 move(serial, promise.payee);
             }
         }
+    }
+
+    /** The value of the participant's free coins that may still move to this receiver. */
+    long movable(int participant, int receiver) {
+        return coins.stream()
+                .filter(coin -> coin.condition == Condition.FREE && coin.holder() == participant)
+                .filter(coin -> coin.worn + wear(receiver) <= budget.coinMoves())
+                .mapToLong(coin -> coin.value)
+                .sum();
     }
 
     long balance(int participant) {

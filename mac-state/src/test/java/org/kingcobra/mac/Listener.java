@@ -1,5 +1,6 @@
 package org.kingcobra.mac;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.Context;
@@ -7,6 +8,8 @@ import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 
 /** A service above the ledger, as requests and arbiters are: hears its events and calls it within a command of its own. */
@@ -22,6 +25,11 @@ final class Listener {
     private final List<DomainEvent> heard = new ArrayList<>();
     private boolean refuses;
     Call next = (ledger, cause) -> "";
+
+    /** The command on which the service sends this request for its client. */
+    static ByteString calling(Request<?> request) {
+        return RequestedOperation.of(request).payload();
+    }
 
     Mount mount() {
         return new Mount(TAG, "listener", space -> new Above());
@@ -39,6 +47,9 @@ final class Listener {
     private final class Above implements Service {
         @Override
         public Reply apply(Ordered command, Context context) {
+            if (!command.payload().isEmpty()) {
+                return context.call(command.payload());
+            }
             String answer = next.on(context.service(Ledger.class), command).toString();
             return answer.equals("refuse") ? Reply.refused(LedgerStatus.ESCROW_UNKNOWN) : Reply.done(answer);
         }

@@ -3,6 +3,7 @@ package org.kingcobra.mac;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Dispatcher;
@@ -40,7 +41,13 @@ final class PureLedger {
             .toByteString();
 
     private final List<DomainEvent> events = new ArrayList<>();
+    private OptionalInt caller = OptionalInt.empty();
     private final Context alone = new Context() {
+        @Override
+        public OptionalInt caller() {
+            return caller;
+        }
+
         @Override
         public <S> S service(Class<S> type) {
             throw new IllegalStateException("nothing is mounted below the ledger");
@@ -108,13 +115,12 @@ final class PureLedger {
         return reply;
     }
 
-    /** As a service above would. */
-    Ordered cause(ClientId who) {
-        return ordered(who, ByteString.EMPTY);
-    }
-
-    void commit() {
-        journal.commit();
+    /** Sends a request as a service above would, within a command of this client. */
+    Reply executeAsService(ClientId who, Request<?> request) {
+        caller = OptionalInt.of(Listener.TAG);
+        Reply reply = execute(who, request);
+        caller = OptionalInt.empty();
+        return reply;
     }
 
     private Ordered ordered(ClientId who, ByteString command) {

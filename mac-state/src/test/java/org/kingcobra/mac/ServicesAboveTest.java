@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.ledger.Hop;
@@ -69,38 +70,38 @@ class ServicesAboveTest {
         var root = cast.harness.stateRoots().get(Ledger.NAME);
         assertEquals("", call((ledger, cause) -> {
             ledger.hold(ESCROW, ALICE.id(), CAROL.id(), List.of(new CoinId(1)), DEADLINE_MICROS);
-            ledger.fine(ALICE.id(), CAROL.id(), 10, cause);
+            ledger.pay(ALICE.id(), CAROL.id(), List.of(new CoinId(2)), cause).orRefuse();
             return "refuse";
         }));
         assertEquals(root, cast.harness.stateRoots().get(Ledger.NAME));
     }
 
     @Test
-    void aFineMakesChangeAndSparesTheEscrows() {
+    void aPaymentMakesChangeAndSparesTheEscrows() {
         hold(BOB.id(), 2);
-        assertEquals("7", fine(ALICE.id(), BOB.id(), 7));
+        assertEquals("DONE", pay(cast, ALICE, BOB, 7));
         assertEquals(3, cast.ledger().balance(ALICE.id()));
         assertEquals(107, cast.ledger().balance(BOB.id()));
         assertEquals(Optional.empty(), cast.ledger().owner(new CoinId(1)));
-        assertEquals("3", fine(ALICE.id(), BOB.id(), 1_000));
-        assertEquals("0", fine(ALICE.id(), BOB.id(), 1_000));
+        assertEquals("INSUFFICIENT_FUNDS", pay(cast, ALICE, BOB, 4));
+        assertEquals("DONE", pay(cast, ALICE, BOB, 3));
         assertEquals(10, cast.ledger().supply().escrowed());
         assertEquals(120, cast.ledger().supply().held() + cast.ledger().supply().escrowed());
     }
 
     @Test
-    void whoHasManySmallCoinsPaysWhatWhoHasOneLargeCoinPays() {
+    void manySmallCoinsAndOneLargeCoinPayTheSameAmount() {
         cast.done(Cast.MINT, new Mint(1, 100, CAROL.id()));
-        assertEquals("15", fine(CAROL.id(), ALICE.id(), 15));
-        assertEquals("15", fine(BOB.id(), ALICE.id(), 15));
+        assertEquals("DONE", pay(cast, CAROL, ALICE, 15));
+        assertEquals("DONE", pay(cast, BOB, ALICE, 15));
         assertEquals(85, cast.ledger().balance(CAROL.id()));
         assertEquals(85, cast.ledger().balance(BOB.id()));
-        assertEquals("0", fine(Cast.MINT.id(), CAROL.id(), 1_000));
+        assertEquals("INSUFFICIENT_FUNDS", pay(cast, Cast.MINT, CAROL, 1_000));
     }
 
     @Test
     void theTrailOfChangeLeadsToTheBrokenCoin() {
-        fine(BOB.id(), CAROL.id(), 1);
+        assertEquals("DONE", pay(cast, BOB, CAROL, 1));
         CoinId taken = new CoinId(4);
         assertEquals(Optional.of(CAROL.id()), cast.ledger().owner(taken));
         Trail trail = cast.ledger().trail(taken).orElseThrow();
@@ -113,19 +114,19 @@ class ServicesAboveTest {
     }
 
     @Test
-    void whereTheDenominationsAreTooLargeAFineTakesLess() {
+    void aPaymentIsRefusedIfTheDenominationsAreTooLarge() {
         Cast coarse = new Cast(org.kingcobra.bft.testing.ServiceHarness.with(
                 Ledger.mount(new LedgerConfiguration(Cast.MINT.id(), 1_000, List.of(10L, 50L))), above.mount()));
         coarse.done(Cast.MINT, new Mint(50, 1, ALICE.id()));
-        above.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 9, cause);
-        assertEquals("0", coarse.does(CAROL, ByteString.EMPTY, Listener.TAG).text());
-        above.next = (ledger, cause) -> ledger.fine(ALICE.id(), BOB.id(), 25, cause);
-        assertEquals("20", coarse.does(CAROL, ByteString.EMPTY, Listener.TAG).text());
+        assertEquals("AMOUNT_NOT_PAYABLE", pay(coarse, ALICE, BOB, 9));
+        assertEquals("AMOUNT_NOT_PAYABLE", pay(coarse, ALICE, BOB, 25));
+        assertEquals("DONE", pay(coarse, ALICE, BOB, 20));
         assertEquals(30, coarse.ledger().balance(ALICE.id()));
     }
 
-    private String fine(ClientId offender, ClientId beneficiary, long amount) {
-        return call((ledger, cause) -> ledger.fine(offender, beneficiary, amount, cause));
+    private static String pay(Cast group, Identity payer, Identity payee, long amount) {
+        return group.does(payer, Listener.calling(new Money.Pay(payee.id(), amount)), Listener.TAG)
+                .statusName();
     }
 
     @Test

@@ -18,7 +18,7 @@ record Step(Kind kind, int actor, int coin, int receiver, Slip slip, boolean joi
         RETIRE,
         REAP,
         ADVANCE_TIME,
-        FINE
+        PAY
     }
 
     /** By how much the signer is wrong about how often the coin has moved. */

@@ -30,6 +30,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
@@ -38,7 +39,7 @@ import org.kingcobra.mac.MacClient;
 public class StoredGroupIT {
     private static final Identity MINT = Identities.wellKnown("mint");
     private static final ClientId ALICE = Identities.wellKnown("alice").id();
-    private static final int FINES = 9;
+    private static final int FEES = 9;
 
     @TempDir
     Path folder;
@@ -48,23 +49,26 @@ public class StoredGroupIT {
     }
 
     private static List<Mount> mounts() {
-        return List.of(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)), new Mount(FINES, "fines", space -> {
+        return List.of(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)), new Mount(FEES, "fees", space -> {
             ReplicatedCell<Long> last = space.cell("last", Codec.LONG, 0L);
             return (command, context) -> {
-                last.set(context.service(Ledger.class).fine(ALICE, MINT.id(), 1, command));
+                last.set(last.get() + 1);
+                context.service(Ledger.class)
+                        .pay(ALICE, MINT.id(), List.of(new CoinId(last.get())), command)
+                        .orRefuse();
                 return Reply.DONE;
             };
         }));
     }
 
     /** Returns the run without the second service's code. */
-    private CommandRun fineAndRead(int fines) throws IOException {
+    private CommandRun chargeAndRead(int fees) throws IOException {
         try (ReplicaGroup group = Replicas.embedded(
                 4, GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC), mounts().toArray(Mount[]::new))) {
             Client client = group.client(MINT);
             new MacClient(client).mint(1, 1_000, ALICE).join().orThrow();
-            IntStream.range(0, fines)
-                    .forEach(i -> client.submit(FINES, ByteString.EMPTY).join());
+            IntStream.range(0, fees)
+                    .forEach(i -> client.submit(FEES, ByteString.EMPTY).join());
         }
         Files.move(folder.resolve("replica-0"), folder.resolve("lost"));
         FlowCommandTest.assertHas(
@@ -75,7 +79,7 @@ public class StoredGroupIT {
                         folder.toString(),
                         "--service",
                         getClass().getName()),
-                "volume:" + (1_000 + fines) + ",",
+                "volume:" + (1_000 + fees) + ",",
                 "inputWarnings:0,");
         CommandRun partial = CommandRun.of("flow", "--json", "--input", folder.toString());
         assertTrue(partial.status() == 1 && partial.err().contains("give --service"), partial::toString);
@@ -84,7 +88,7 @@ public class StoredGroupIT {
 
     @Test
     void theLogIsReplayedOnlyWithAllServices() throws IOException {
-        FlowCommandTest.assertHas(fineAndRead(2), "volume:0,");
+        FlowCommandTest.assertHas(chargeAndRead(2), "volume:0,");
         StoredGroup stored = new StoredGroup(folder);
         assertThrows(
                 MalformedStateException.class,
@@ -120,6 +124,6 @@ public class StoredGroupIT {
     @Test
     @Tag("nightly")
     void aCheckpointIsReadWithoutTheOtherServices() throws IOException {
-        FlowCommandTest.assertHas(fineAndRead(290), "parties:2,edges:2,", "coins:1000,gaps:0,");
+        FlowCommandTest.assertHas(chargeAndRead(290), "parties:2,edges:2,", "coins:1000,gaps:0,");
     }
 }

@@ -8,7 +8,7 @@ public enum HopKind {
     TRANSFERRED(1),
     /** Out of an escrow into which the holder before put this very coin. */
     RELEASED(2),
-    /** By a fine, for which the ledger chose the coin. */
+    /** By a fine. The ledger makes no such hops any more, but stored records may hold them. */
     TAKEN(3),
     /**
      * Out of a larger coin that the ledger broke into change for its holder. The hop before is the newest of that coin, whose trail
