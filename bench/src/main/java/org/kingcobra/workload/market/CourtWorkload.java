@@ -15,43 +15,23 @@ import org.kingcobra.workload.market.Participant.Place;
  * Members who sell, buy, dispute and judge, with the shipped programs of the court. Among them are a cheating seller, a
  * rival who disputes everything, a corrupt arbiter and, in half of the groups, a double spender.
  */
-public final class CourtWorkload implements Workload {
+public final class CourtWorkload extends ActivityWorkload {
     /** Two parties and a panel of two. An appeal needs eight clients. */
     private static final int CLIENTS_MIN = 4;
 
     private static final int ONE_IN_CHEATS = 3;
 
-    private final Size size;
-    private final ActivityCounts tally;
-
     public CourtWorkload() {
         this(Size.USUAL, new ActivityCounts());
     }
 
-    /** @param tally counts what happens in all runs of this workload, in any size */
     CourtWorkload(Size size, ActivityCounts tally) {
-        this.size = size;
-        this.tally = tally;
+        super(size, tally);
     }
 
     @Override
     public String name() {
         return "court";
-    }
-
-    @Override
-    public Size size() {
-        return size;
-    }
-
-    @Override
-    public boolean needsTime() {
-        return true;
-    }
-
-    @Override
-    public boolean signsDocuments() {
-        return true;
     }
 
     /** A group that is too small gets more clients, which share its operations. */

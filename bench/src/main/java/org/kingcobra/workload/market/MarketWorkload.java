@@ -17,21 +17,16 @@ import org.kingcobra.workload.market.Telling.Standing;
  * All services of the library in one group: payments, escrows, requests, queues, topics, sensors and cases. All use the
  * shipped client classes, on several devices that crash now and then. In some groups one cheats. Clocks run faster than the network, so that deadlines pass.
  */
-public final class MarketWorkload implements Workload {
+public final class MarketWorkload extends ActivityWorkload {
     /** Two parties and one who judges them. */
     private static final int CLIENTS_LEAST = 3;
-
-    private final Size size;
-    private final ActivityCounts tally;
 
     public MarketWorkload() {
         this(Size.USUAL, new ActivityCounts());
     }
 
-    /** @param tally counts what happens in all runs of this workload, and in those of other size that are made from it */
     MarketWorkload(Size size, ActivityCounts tally) {
-        this.size = size;
-        this.tally = tally;
+        super(size, tally);
     }
 
     @Override
@@ -40,23 +35,8 @@ public final class MarketWorkload implements Workload {
     }
 
     @Override
-    public Size size() {
-        return size;
-    }
-
-    @Override
     public int lots() {
         return 2;
-    }
-
-    @Override
-    public boolean needsTime() {
-        return true;
-    }
-
-    @Override
-    public boolean signsDocuments() {
-        return true;
     }
 
     @Override
