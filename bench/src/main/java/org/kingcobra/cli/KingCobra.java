@@ -38,7 +38,7 @@ public final class KingCobra {
     private KingCobra() {}
 
     public static void main(String[] arguments) {
-        if (arguments.length > 0 && List.of("replica", "gateway").contains(arguments[0])) {
+        if (keepsRunning(List.of(arguments))) {
             prepareServer();
         }
         PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
@@ -50,6 +50,13 @@ public final class KingCobra {
         }
         err.flush();
         System.exit(status);
+    }
+
+    /** These commands work in the background, so only the log can report their failures. */
+    private static boolean keepsRunning(List<String> arguments) {
+        String command = arguments.isEmpty() ? "" : arguments.get(0);
+        return List.of("replica", "gateway", "arbiter").contains(command)
+                || (command.equals("client") && (arguments.contains("sell") || arguments.contains("await")));
     }
 
     /** By default Java remembers a host's address for 30 s and its absence for 10 s. A replica may move sooner. */

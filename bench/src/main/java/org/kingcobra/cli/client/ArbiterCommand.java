@@ -2,13 +2,13 @@ package org.kingcobra.cli.client;
 
 import com.google.common.base.Splitter;
 import com.google.common.base.Throwables;
+import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.NotSentException;
@@ -17,7 +17,6 @@ import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.CourtCommands.Attend;
-import org.kingcobra.court.CourtCommands.LookUpRules;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Judge;
@@ -53,6 +52,12 @@ final class ArbiterCommand implements Callable<Integer> {
     private String judgeName;
 
     @Option(
+            names = "--judge-timeout",
+            paramLabel = "SECONDS",
+            description = "ends a program that takes longer for one matter; default: 60")
+    private int judgeTimeoutSeconds = 60;
+
+    @Option(
             names = "--class-path",
             paramLabel = "PATH",
             split = "${sys:path.separator}",
@@ -64,6 +69,9 @@ final class ArbiterCommand implements Callable<Integer> {
         if (connection.signer == null) {
             throw new UsageException("expected --as NAME: the arbiter's key, such as arbiter-1");
         }
+        if (judgeTimeoutSeconds < 1) {
+            throw new UsageException("expected a --judge-timeout of at least 1 second, got " + judgeTimeoutSeconds);
+        }
         return run(Splitter.on(',').splitToList(connection.signer));
     }
 
@@ -73,7 +81,7 @@ final class ArbiterCommand implements Callable<Integer> {
             return ClientCommand.untilInterrupted();
         }
         String name = signers.get(0);
-        Function<Duration, Judge> judges = judges();
+        Judge judge = announcing(name, judge());
         connection.signer = name;
         return connection.connected(Set.of(), this::waitForGroup, text -> {
             Client client = text.client();
@@ -82,8 +90,6 @@ final class ArbiterCommand implements Callable<Integer> {
                 throw new UsageException("the group does not know " + name + " as an arbiter ("
                         + attended.status().name() + "): run kingcobra client --as authority enrol " + name);
             }
-            Judge judge =
-                    announcing(name, judges.apply(client.call(new LookUpRules()).responseTime()));
             Client.Subscription voting =
                     new Arbiter(client, ConnectionOptions.identity(connection.config(), name), judge).start();
             try (voting) {
@@ -93,17 +99,21 @@ final class ArbiterCommand implements Callable<Integer> {
         });
     }
 
-    /** Makes a judge from the time that the court allows for a vote. */
-    private Function<Duration, Judge> judges() throws UsageException {
+    /** An arbiter judges one matter at a time, so a program that hangs delays its votes in all other cases. */
+    private Judge judge() throws UsageException {
         if (ExternalProgram.exists(judgeName)) {
-            return time -> new ProgramJudge(new ExternalProgram(List.of(judgeName), time.dividedBy(2)));
+            return new ProgramJudge(new ExternalProgram(List.of(judgeName), Duration.ofSeconds(judgeTimeoutSeconds)));
+        } else if (new File(judgeName).isFile()) {
+            throw new UsageException(
+                    SafeText.line(
+                            "the judge " + judgeName
+                                    + " cannot be run: make it executable with chmod +x, and name it with its folder, such as ./judge.sh"));
         }
         try {
-            Judge judge = Class.forName(judgeName, true, ServiceOptions.loader(classPath))
+            return Class.forName(judgeName, true, ServiceOptions.loader(classPath))
                     .asSubclass(Judge.class)
                     .getConstructor()
                     .newInstance();
-            return time -> judge;
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
             throw new UsageException(SafeText.line(
                     "expected as --judge an executable file such as ./judge.sh, or a public class on --class-path "

@@ -2,6 +2,7 @@ package org.kingcobra.cli.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.SafeText;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.DoubleSpend;
@@ -104,13 +107,17 @@ final class CallText {
                 : "{\"undecoded\":\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\"}";
     }
 
-    /** Sentences that explain the answers of standard services whose records hold packed bytes. */
+    /** Sentences that explain the answers of standard services whose records are hard to read. */
     List<String> meaning() {
         List<String> lines = new ArrayList<>();
         if (reply.isDone()) {
             typed(TrailOf.class).ifPresent(query -> lines.addAll(trail(query)));
             typed(Redeem.class).flatMap(redeem -> doubleSpend()).ifPresent(lines::add);
             typed(ShowReading.class).map(show -> equivocation(show.told())).ifPresent(lines::add);
+            typed(LookUpVerdict.class)
+                    .flatMap(query -> RecordCodec.of(Verdict.class).tryDecode(reply.result()))
+                    .map(this::verdict)
+                    .ifPresent(lines::add);
             lines.addAll(isTransfer ? transfer() : List.of());
         }
         return lines;
@@ -150,6 +157,16 @@ final class CallText {
                         + evidence.coin().serial() + " to "
                         + names.name(evidence.slip().receiver())
                         + ", and gave that coin to somebody else.");
+    }
+
+    private String verdict(Verdict verdict) {
+        return "Verdict " + verdict.number() + " of " + verdict.at().truncatedTo(ChronoUnit.SECONDS) + " is about "
+                + names.name(verdict.accused())
+                + verdict.victim()
+                        .map(key -> (verdict.outcome().isPresent() ? ", on a claim of " : ", whose victim is ")
+                                + names.name(key))
+                        .orElse("")
+                + ". " + SafeText.line(verdict.explanation());
     }
 
     private String equivocation(SignedReading told) {

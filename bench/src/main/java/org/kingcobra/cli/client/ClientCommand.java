@@ -159,8 +159,12 @@ final class ClientCommand implements Callable<Integer> {
                 return sell(client.client(), arguments);
             }
             checkArgument(arguments.size() == 1, "expected await CASE");
-            Verdict verdict =
-                    Interpreter.value(client.court().litigant().untilVerdict(CourtVerbs.caseNumber(arguments)));
+            long number = CourtVerbs.caseNumber(arguments);
+            client.court()
+                    .openCase(number)
+                    .ifPresent(
+                            row -> spec.commandLine().getErr().println("kingcobra: waiting for the verdict of " + row));
+            Verdict verdict = Interpreter.value(client.court().litigant().untilVerdict(number));
             return print(
                     Verb.VERDICTS,
                     new TextReply(TextReply.Kind.OK, client.court().row(verdict)));

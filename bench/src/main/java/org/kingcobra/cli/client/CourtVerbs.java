@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -130,6 +131,11 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                 .forEach(note -> row.append(" note=")
                         .append(quoted(note.kind() + " of " + note.type() + ": " + note.observed())));
         return row.toString();
+    }
+
+    /** The row of a case, unless it is closed or unknown. */
+    Optional<String> openCase(long number) {
+        return Interpreter.ask(client.submit(new LookUpCase(number))).value().map(this::row);
     }
 
     private String row(CourtCase open) {

@@ -4,11 +4,12 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -19,6 +20,21 @@ import java.util.stream.Stream;
  * @param timeout after which the program is ended
  */
 record ExternalProgram(List<String> command, Duration timeout) {
+    private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
+
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> RUNNING.forEach(ExternalProgram::end), "end-programs"));
+    }
+
+    /** The program gave no usable answer. Our stack trace says nothing about that, so this has none. */
+    static final class ProgramFailedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        ProgramFailedException(String message) {
+            super(message, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+        }
+    }
+
     /** Whether the name is that of an executable file, here or on the PATH. */
     static boolean exists(String name) {
         Stream<String> folders = name.contains(File.separator)
@@ -32,7 +48,7 @@ record ExternalProgram(List<String> command, Duration timeout) {
     /**
      * Runs the program once. Input and output pass through files, so a program that neither reads nor ends cannot block this.
      *
-     * @throws UncheckedIOException if it cannot start, takes too long, ends with a status other than 0, or writes too much
+     * @throws ProgramFailedException if it cannot start, takes too long, ends with a status other than 0, or writes too much
      */
     ByteString run(ByteString input, int outputBytesMax) {
         try {
@@ -55,11 +71,13 @@ record ExternalProgram(List<String> command, Duration timeout) {
                 Files.delete(out);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
+            throw new ProgramFailedException(String.valueOf(e.getMessage()));
         }
     }
 
+    /** Ends the program and its children in any case, also if our own process is stopped meanwhile. */
     private void await(Process process) throws IOException {
+        RUNNING.add(process);
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException(command.get(0) + " has not ended within " + timeout.toSeconds() + " s");
@@ -70,8 +88,14 @@ record ExternalProgram(List<String> command, Duration timeout) {
             Thread.currentThread().interrupt();
             throw new IOException("the wait for " + command.get(0) + " was interrupted", e);
         } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            end(process);
+            RUNNING.remove(process);
         }
+    }
+
+    private static void end(Process process) {
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 }

@@ -25,7 +25,7 @@ record ProgramJudge(ExternalProgram program) implements Judge {
         return Stream.of(Vote.values())
                 .filter(vote -> Ascii.equalsIgnoreCase(vote.name(), answer))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("expected uphold, reject or abstain from "
+                .orElseThrow(() -> new ExternalProgram.ProgramFailedException("expected uphold, reject or abstain from "
                         + program.command().get(0) + ", got " + SafeText.of(answer)));
     }
 

@@ -1,0 +1,47 @@
+package org.kingcobra.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.Panel.Vote;
+
+/** A judge's program that answers, fails or hangs. */
+class ProgramJudgeIT {
+    private static final ClientId KEY = ServiceHarness.identity("bob").id();
+    private static final Matter MATTER =
+            new Matter("littering", KEY, KEY, "Is this litter?", Optional.empty(), ByteString.EMPTY, Optional.empty());
+
+    private static Vote judge(String script, Duration timeout) {
+        return new ProgramJudge(new ExternalProgram(List.of("sh", "-c", script), timeout)).judge(MATTER);
+    }
+
+    /** The log prints each failure with its stack trace, which would say nothing about a program. */
+    private static void assertFailsInOneLine(String reason, String script, Duration timeout) {
+        String logged =
+                Throwables.getStackTraceAsString(assertThrows(RuntimeException.class, () -> judge(script, timeout)));
+        assertTrue(logged.contains(reason), logged);
+        assertEquals(1, logged.lines().count(), logged);
+    }
+
+    @Test
+    void programReadsTheMatterAndVotes() {
+        assertEquals(Vote.UPHOLD, judge("grep -q littering && echo Uphold", Duration.ofMinutes(1)));
+    }
+
+    @Test
+    void programThatFailsOrHangsGivesNoVote() {
+        assertFailsInOneLine("has ended with status 3", "echo uphold; exit 3", Duration.ofMinutes(1));
+        assertFailsInOneLine("expected uphold, reject or abstain", "echo guilty", Duration.ofMinutes(1));
+        assertFailsInOneLine("has not ended within", "echo uphold; sleep 60", Duration.ofMillis(200));
+    }
+}
