@@ -191,10 +191,10 @@ final class OrderingBugs {
                 bug(
                         "pool-without-limit",
                         "a replica keeps all envelopes that anybody sends it",
-                        in(
-                                "PendingPool",
-                                "while (isPossible && !hasRoom(weight, bytesMax))",
-                                "while (isPossible && weight < 0)")));
+                        new Edit(
+                                "org.kingcobra.bft.internal.pool.RequestPool",
+                                "while (bytes > envelopesMax * unitBytes &&",
+                                "while (bytes < 0 &&")));
     }
 
     private static Edit in(String type, String shipped, String planted) {

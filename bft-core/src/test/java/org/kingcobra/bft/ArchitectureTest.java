@@ -70,6 +70,7 @@ class ArchitectureTest {
         ROOT + ".membership..",
         INTERNAL + ".execution..",
         INTERNAL + ".order..",
+        INTERNAL + ".pool..",
         INTERNAL + ".transfer..",
         INTERNAL + ".log.."
     };
@@ -88,6 +89,7 @@ class ArchitectureTest {
         INTERNAL + ".execution..",
         INTERNAL + ".client..",
         INTERNAL + ".order..",
+        INTERNAL + ".pool..",
         INTERNAL + ".transfer..",
         INTERNAL + ".log..",
         INTERNAL + ".replica..",
@@ -115,22 +117,23 @@ class ArchitectureTest {
                     Map.entry(ROOT + ".verify", "backup bft crypto execution log membership order schema wire"),
                     Map.entry(INTERNAL + ".wire", ""),
                     Map.entry(INTERNAL + ".engine", "bft"),
-                    Map.entry(INTERNAL + ".order", "crypto membership wire"),
-                    Map.entry(INTERNAL + ".execution", "bft crypto engine membership order schema state wire"),
+                    Map.entry(INTERNAL + ".pool", ""),
+                    Map.entry(INTERNAL + ".order", "crypto membership pool wire"),
+                    Map.entry(INTERNAL + ".execution", "bft crypto engine membership order pool schema state wire"),
                     Map.entry(INTERNAL + ".client", "bft crypto execution membership order wire"),
                     Map.entry(INTERNAL + ".transfer", "membership order state wire"),
                     Map.entry(INTERNAL + ".log", "bft order state wire"),
                     Map.entry(
                             INTERNAL + ".replica",
-                            "bft crypto engine execution log membership order state transfer wire"),
+                            "bft crypto engine execution log membership order pool state transfer wire"),
                     Map.entry(
                             INTERNAL + ".backup",
-                            "bft crypto engine execution log membership order state transfer wire"),
+                            "bft crypto engine execution log membership order pool state transfer wire"),
                     Map.entry(INTERNAL + ".bftsmart", "bft engine"),
                     Map.entry(INTERNAL + ".net", "bft crypto wire"),
                     Map.entry(
                             INTERNAL + ".runtime",
-                            "backup bft client crypto engine execution log membership net order replica state transfer verify wire")));
+                            "backup bft client crypto engine execution log membership net order pool replica state transfer verify wire")));
 
     /** The files below the pure log, and the thread that writes them. */
     private static final DescribedPredicate<JavaClass> REAL_FILES = named(

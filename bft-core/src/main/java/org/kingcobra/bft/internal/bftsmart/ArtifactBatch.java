@@ -218,10 +218,10 @@ record ArtifactBatch(List<Slice> slices) {
     /** External validity of a proposed value: every envelope in it is well-formed, rightly named, and one that this replica admits. */
     static final class Validity {
         private final ArtifactBatch.Limits limits;
-        private final RequestPool pool;
+        private final ArtifactPool pool;
         private final Predicate<byte[]> admits;
 
-        Validity(ArtifactBatch.Limits limits, RequestPool pool, Predicate<byte[]> admits) {
+        Validity(ArtifactBatch.Limits limits, ArtifactPool pool, Predicate<byte[]> admits) {
             this.limits = limits;
             this.pool = pool;
             this.admits = admits;

@@ -60,7 +60,7 @@ final class ArtifactReplica implements Lifeline {
     private volatile @Nullable Thread halting;
 
     /** What the artifact consists of, once built. */
-    private record Artifact(TOMLayer layer, ArtifactView membership, RequestPool pool) {
+    private record Artifact(TOMLayer layer, ArtifactView membership, ArtifactPool pool) {
         ServersCommunicationLayer links() {
             return layer.getCommunication().getServersConn();
         }
@@ -140,7 +140,8 @@ final class ArtifactReplica implements Lifeline {
         LeaderWatch watch = new LeaderWatch(built, settings.leaderTimeoutMillis());
         built.requestsTimer = watch;
         QueueBytes bytes = QueueBytes.ofThisMachine(size.n());
-        RequestPool pool = new RequestPool(RequestPool.Surroundings.of(built), poolLimits(bytes), application::admits);
+        ArtifactPool pool =
+                new ArtifactPool(ArtifactPool.Surroundings.of(built), poolLimits(bytes), application::admits);
         artifact = new Artifact(built, membership, pool);
         Validity validity = new Validity(batchLimits, pool, application::admits);
         certificates.linked(built.getCommunication().getServersConn());
@@ -149,8 +150,8 @@ final class ArtifactReplica implements Lifeline {
         new Guard(built, size, parts, bytes, patienceMillis).takeSeat();
     }
 
-    private RequestPool.Limits poolLimits(QueueBytes bytes) {
-        return new RequestPool.Limits(
+    private ArtifactPool.Limits poolLimits(QueueBytes bytes) {
+        return new ArtifactPool.Limits(
                 bytes.waiting(),
                 settings.batchEnvelopesMax(),
                 bytes.batch(),

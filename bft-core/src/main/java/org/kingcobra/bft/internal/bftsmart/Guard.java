@@ -43,7 +43,7 @@ final class Guard extends MessageHandler {
 
     /** What the guard consults. */
     record Parts(
-            RequestPool pool, LeaderWatch watch, Validity validity, Certificates certificates, Lifeline lifeline) {}
+            ArtifactPool pool, LeaderWatch watch, Validity validity, Certificates certificates, Lifeline lifeline) {}
 
     Guard(TOMLayer layer, GroupSize size, Parts parts, QueueBytes bytes, long patienceMillis) {
         this.layer = layer;

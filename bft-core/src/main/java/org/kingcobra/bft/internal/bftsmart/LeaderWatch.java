@@ -35,7 +35,7 @@ final class LeaderWatch extends RequestsTimer {
     }
 
     /** On the protocol thread, when it is idle. */
-    void look(RequestPool pool) {
+    void look(ArtifactPool pool) {
         long now = System.nanoTime();
         List<TOMMessage> oldest = pool.oldest(NAMED_REQUESTS_MAX);
         int decisions = pool.decisions();

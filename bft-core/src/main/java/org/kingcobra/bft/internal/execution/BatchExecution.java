@@ -18,6 +18,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.model.ClientId;
@@ -33,7 +34,7 @@ final class BatchExecution {
     private final Digest.Hasher executed;
     private final List<Execution.Answer> answers = new ArrayList<>();
     private final List<Execution.Answer> events = new ArrayList<>();
-    private final List<Digest> waitingOn = new ArrayList<>();
+    private final List<EnvelopeWork> workDone = new ArrayList<>();
     private final WorkShares shares = new WorkShares();
     private int commandIndex;
     private long answerBytes;
@@ -84,12 +85,17 @@ final class BatchExecution {
                                         envelope.operations().get(index))
                         ? runUnmetered(envelope, index)
                         : ofClient.apply(index));
+        long stepsBefore = shares.left;
         List<Reply> replies = execution.replies(this::hasRoomAfter);
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(HostStatus.AHEAD);
-        if (isCutShort || execution.isPutOff()) {
-            waitingOn.add(envelope.digest());
-        }
+        workDone.add(new EnvelopeWork(
+                envelope.digest(),
+                envelope.client(),
+                stepsBefore - shares.left,
+                execution.hasProgressed(),
+                !isCutShort && !execution.isPutOff()));
+
         answer(
                 envelope,
                 WindowCodec.answer(envelope, replies),
@@ -276,7 +282,7 @@ final class BatchExecution {
                 chainHead,
                 List.copyOf(answers),
                 tree,
-                List.copyOf(waitingOn),
+                List.copyOf(workDone),
                 parts.failures().take());
     }
 
@@ -294,10 +300,7 @@ final class BatchExecution {
      * little left is not executed in this batch: it is AHEAD, and its envelope stays pending.
      */
     static final class WorkShares {
-        /** Some 40 ms of computing; 100 ms of changes in random places of a large state. */
-        static final long CLIENT_STEPS_MAX = 1 << 21;
-        /** Some 1.3 s, for all clients together. */
-        static final long BATCH_STEPS_MAX = 1 << 26;
+
         /** What any operation costs, and each 16 bytes of its payload. */
         private static final long OPERATION_STEPS = 32;
 
@@ -305,7 +308,7 @@ final class BatchExecution {
 
         private final Map<ClientId, Share> byClient = new LinkedHashMap<>();
 
-        private long left = BATCH_STEPS_MAX;
+        private long left = EnvelopeWork.BATCH_STEPS_MAX;
 
         Share of(ClientId client) {
             return byClient.computeIfAbsent(client, unused -> new Share());
@@ -313,7 +316,7 @@ final class BatchExecution {
 
         /** Whether no batch has more room for a command of this size than {@code steps}. */
         static boolean isWhole(long steps, int payloadBytes) {
-            return steps == CLIENT_STEPS_MAX - own(payloadBytes);
+            return steps == EnvelopeWork.CLIENT_STEPS_MAX - own(payloadBytes);
         }
 
         private static long own(int payloadBytes) {
@@ -322,7 +325,7 @@ final class BatchExecution {
 
         /** One client's part. */
         final class Share {
-            private long ownLeft = CLIENT_STEPS_MAX;
+            private long ownLeft = EnvelopeWork.CLIENT_STEPS_MAX;
 
             /** What the next command may cost beside its size; below 0 if it has to wait. */
             long left(int payloadBytes) {

@@ -21,6 +21,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
@@ -138,7 +139,7 @@ final class CommandContext {
     @SuppressWarnings("IllegalCatch") // the boundary to services that others write
     private Reply attempt(int position, Supplier<String> description, Function<Context, Reply> step) {
         long stepsBefore = work.stepsLeft();
-        work.start(BatchExecution.WorkShares.CLIENT_STEPS_MAX);
+        work.start(EnvelopeWork.CLIENT_STEPS_MAX);
         work.chargeTo(command.client(), /* hasQuota= */ false);
         try {
             return undoneUnlessEffective(() -> {
@@ -160,7 +161,7 @@ final class CommandContext {
             }
             return failed;
         } finally {
-            work.start(stepsBefore - (BatchExecution.WorkShares.CLIENT_STEPS_MAX - work.stepsLeft()));
+            work.start(stepsBefore - (EnvelopeWork.CLIENT_STEPS_MAX - work.stepsLeft()));
         }
     }
 

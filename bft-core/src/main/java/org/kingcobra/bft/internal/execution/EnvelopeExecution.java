@@ -23,6 +23,7 @@ final class EnvelopeExecution {
     private final List<Reply> replies;
     private Optional<ExecutedRun> run = Optional.empty();
     private boolean putOff;
+    private boolean hasProgressed;
     private boolean hasUsedNumber;
     private final long firstFree;
     private long resultBytes;
@@ -74,6 +75,7 @@ final class EnvelopeExecution {
             putOff = true;
             endRun();
         } else {
+            hasProgressed = true;
             openRun(index).add(fingerprint, reply);
         }
         return reply;
@@ -97,6 +99,11 @@ final class EnvelopeExecution {
     /** Whether an operation's number had expired or was used before, so that the operation was not executed now. */
     boolean hasUsedNumber() {
         return hasUsedNumber;
+    }
+
+    /** Whether an operation was executed for the first time. */
+    boolean hasProgressed() {
+        return hasProgressed;
     }
 
     long resultBytes() {

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 
@@ -12,8 +13,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param chainHead digest over every batch so far and its replies
  * @param leaves encoded {@code Leaf} messages: one an envelope that was executed, then one an event
- * @param waitingOn digests of the envelopes that stay pending although they were ordered: the batch had no room for all of their
- *     answers, or another change of the membership was pending
+ * @param work the work for each envelope that was executed
  * @param failures what services threw, in this batch and in reads before it; to be logged
  */
 public record Execution(
@@ -21,11 +21,22 @@ public record Execution(
         Digest chainHead,
         List<Answer> leaves,
         MerkleTree tree,
-        List<Digest> waitingOn,
+        List<EnvelopeWork> work,
         List<ServiceFailure> failures) {
     /** One that has settled every envelope. */
     public Execution(long sequence, Digest chainHead, List<Answer> leaves, MerkleTree tree) {
         this(sequence, chainHead, leaves, tree, List.of(), List.of());
+    }
+
+    /**
+     * The envelopes that stay pending although they were ordered: the batch had no room for all of their work or answers, or another
+     * change of the membership was pending.
+     */
+    public List<Digest> waitingOn() {
+        return work.stream()
+                .filter(done -> !done.isFinished())
+                .map(EnvelopeWork::envelope)
+                .toList();
     }
 
     /** The tree over the {@link BatchEntry entries} of a batch's answers. */

@@ -67,6 +67,11 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
         return rememberedBytesMax / 8;
     }
 
+    /** The memory for envelopes that wait for their order: a 32nd of a replica's heap, by {@link #withinHeap}. */
+    public long pendingBytesMax() {
+        return rememberedBytesMax / 4;
+    }
+
     /** Results and events of one batch; after them, operations are AHEAD and their envelopes stay pending. */
     long batchAnswerBytesMax() {
         return Math.min(Limits.BATCH_ANSWER_BYTES_MAX, rememberedBytesMax / 2);

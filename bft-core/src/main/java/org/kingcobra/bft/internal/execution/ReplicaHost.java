@@ -32,10 +32,10 @@ import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
-import org.kingcobra.bft.internal.execution.BatchExecution.WorkShares;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
@@ -327,12 +327,12 @@ public final class ReplicaHost {
      * ({@link org.kingcobra.bft.internal.order.FastRead}). Changes nothing.
      */
     public Reply read(int tag, ByteString query) {
-        parts.journal.work().start(WorkShares.CLIENT_STEPS_MAX);
+        parts.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);
         Reply reply = archive().guard(() -> query(tag, query));
         if (reply.is(
                 HostStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
             Optional<Reply> page = parts.services.describe(query);
-            page.ifPresent(found -> parts.journal.work().start(WorkShares.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
+            page.ifPresent(found -> parts.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
             reply = page.orElse(reply);
         }
         parts.journal.commit();
@@ -341,7 +341,7 @@ public final class ReplicaHost {
 
     /** The work of the {@link #read} that has just returned, in steps. */
     public long readSteps() {
-        return WorkShares.CLIENT_STEPS_MAX - parts.journal.work().stepsLeft();
+        return EnvelopeWork.CLIENT_STEPS_MAX - parts.journal.work().stepsLeft();
     }
 
     /** What services threw in reads since the last batch, to be logged. */

@@ -1,53 +1,78 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.pool.RequestPool;
+import org.kingcobra.bft.internal.pool.RequestPool.Request;
 import org.kingcobra.bft.model.Digest;
 
-/** Requests and FORWARD: which envelopes become pending (rules 7 and 9). Source: Sousa and Bessani, EDCC 2012. */
+/**
+ * Requests and FORWARD: only valid envelopes enter the {@link RequestPool}, and only valid batches leave it (rules 7 and
+ * 9). Sources: Sousa and Bessani, EDCC 2012; Castro and Liskov, OSDI 1999, section 4.1.
+ */
 public final class Admitting {
-    /**
-     * Pending envelopes that one replica has signed, counted for each replica that they came through. A batch holds one
-     * clock reading of each replica, so a long queue of them would delay everybody.
-     */
+    /** Waiting envelopes of one replica's key. They are dropped last, and a batch holds one clock reading of each replica. */
     static final int OWN_OF_REPLICA_MAX = 16;
 
-    /** Envelopes of clients that the group does not serve. A few are ordered, so that these get a final refusal. None is taken by FORWARD. */
+    /** Envelopes of clients that the group does not serve. A few are ordered, so that these clients get a final refusal. */
     static final int STRANGERS_PER_SECOND = 4;
 
-    private final PeerRateLimit strangers = new PeerRateLimit(STRANGERS_PER_SECOND, 1_000_000);
     /** Overtaken requests that are answered again in ten leader timeouts. After a restart, clients need these answers. */
     static final int OVERTAKEN_ANSWERED_MAX = 256;
 
     private static final int OVERTAKEN_KEPT_MAX = 1 << 14;
 
     private final OrderState state;
+    private final RequestPool pool;
+    private final LeaderTimeout timeout;
+    private final PeerRateLimit strangers = new PeerRateLimit(STRANGERS_PER_SECOND, 1_000_000);
 
     /** Envelopes that were executed and answered here before their request arrived, oldest first. */
     private final Set<Digest> overtaken = new LinkedHashSet<>();
 
     private final PeerRateLimit overtakenAnswers;
+    private long executedMicros = Long.MIN_VALUE;
 
-    Admitting(OrderState state) {
+    Admitting(OrderState state, LeaderTimeout timeout) {
         this.state = state;
+        this.pool = state.pool;
+        this.timeout = timeout;
         this.overtakenAnswers = new PeerRateLimit(OVERTAKEN_ANSWERED_MAX, 10 * state.settings.leaderTimeoutMicros());
     }
 
-    /** To be called before the batch leaves the pool. */
-    void onExecuted(Batch batch, List<Digest> unfinished) {
-        for (Digest digest : batch.digests()) {
-            if (state.pool.clientOf(digest).isEmpty() && !unfinished.contains(digest)) {
-                overtaken.add(digest);
-            }
-            if (overtaken.size() > OVERTAKEN_KEPT_MAX) {
-                overtaken.remove(overtaken.iterator().next());
-            }
+    /** On a client's request, if it is valid and the pool has room: keep it. Otherwise say why not. */
+    Admission onRequest(ByteString envelope) {
+        Digest digest = Digest.of(envelope);
+        if (dropsAsOvertaken(digest)) {
+            return Admission.ANSWERED;
+        } else if (pool.find(digest).isPresent()) {
+            long lateMicros = pool.arrivedMicros(digest) + state.settings.leaderTimeoutMicros() / 2;
+            return executedMicros > lateMicros ? Admission.QUEUED : Admission.KNOWN;
         }
+        Validation.Applicant applicant = state.validation.admits(envelope, digest);
+        if (applicant.client().isEmpty()) {
+            return Admission.refused(applicant.refusal());
+        } else if (applicant.isStranger() && !strangers.take(state.me, 1, state.nowMicros)) {
+            return Admission.busy("this client is not permitted");
+        }
+        Request request = request(envelope, digest, applicant);
+        if (request.isReplica() && pool.waiting(request.client()) >= OWN_OF_REPLICA_MAX) {
+            return Admission.busy(Admission.FULL);
+        }
+        List<Request> dropped = pool.add(request, state.nowMicros);
+        List<ByteString> displaced = dropped.stream()
+                .filter(other -> other != request)
+                .map(Request::envelope)
+                .toList();
+        return displaced.size() == dropped.size()
+                ? new Admission(Admission.Outcome.TAKEN, "", displaced)
+                : new Admission(Admission.Outcome.BUSY, Admission.FULL, displaced);
     }
 
     /**
@@ -58,68 +83,114 @@ public final class Admitting {
         return overtaken.remove(digest) && !overtakenAnswers.take(state.me, 1, state.nowMicros);
     }
 
-    /** On FORWARD, if the envelope is valid and there is room: keep it. Its age does not count against the leader. */
+    /** On FORWARD, if the envelope is valid and no stranger's: put it into the peer's slot. It runs no timer. */
     void onForward(int from, ByteString envelope) {
-        if (!state.require(state.validation.isWithinSize(envelope), Refusal.MALFORMED)) {
-            return;
-        }
-        Admission.Outcome outcome = take(from, envelope).outcome();
-        state.require(outcome != Admission.Outcome.REFUSED, Refusal.ENVELOPE_REFUSED);
-        state.require(outcome != Admission.Outcome.BUSY, Refusal.OVER_LIMIT);
-    }
-
-    /** On a client's request, if it is valid and the group can order it in time: keep it. Otherwise say why not. */
-    Admission onRequest(ByteString envelope) {
-        return take(state.me, envelope);
-    }
-
-    /** @param via the replica that the envelope came to from its client */
-    private Admission take(int via, ByteString envelope) {
-        Digest digest = Digest.of(envelope);
-        if (via == state.me && dropsAsOvertaken(digest)) {
-            return Admission.ANSWERED;
-        }
-        // All followers forward a late envelope. Its signature is checked once.
-        Optional<ClientId> known = state.pool.clientOf(digest);
-        Validation.Applicant applicant =
-                known.map(Validation.Applicant::of).orElseGet(() -> state.validation.admits(envelope, digest));
-        if (applicant.client().isEmpty()) {
-            return Admission.refused(applicant.refusal());
-        }
-        if (applicant.isStranger() && (via != state.me || !strangers.take(via, 1, state.nowMicros))) {
-            return Admission.busy("this client is not permitted");
-        }
-        PendingPool.Origin origin = new PendingPool.Origin(applicant.client().get(), via);
-        boolean isNew = known.isEmpty();
-        if (via == state.me && !state.leads()) {
-            // A faulty peer's FORWARD must neither get an envelope past the bound, nor expose it to being dropped.
-            isNew |= state.pool.dropIfOnlyForwarded(digest);
-            if (isNew) {
-                state.pool.dropForwardedFor(envelope);
+        if (state.require(state.validation.isWithinSize(envelope), Refusal.MALFORMED)) {
+            Digest digest = Digest.of(envelope);
+            Validation.Applicant applicant = pool.findAnywhere(digest)
+                    .map(known -> Validation.Applicant.of(known.client()))
+                    .orElseGet(() -> state.validation.admits(envelope, digest));
+            if (state.require(applicant.client().isPresent(), Refusal.ENVELOPE_REFUSED)
+                    && state.require(!applicant.isStranger(), Refusal.OVER_LIMIT)) {
+                pool.forward(from, request(envelope, digest, applicant));
             }
         }
-        List<ByteString> displaced = new ArrayList<>();
-        boolean isTaken = mayHaveMorePending(origin)
-                && (!isNew || isInTime(origin, envelope, digest, displaced))
-                && state.pool.add(origin, envelope, digest, state.nowMicros);
-        if (!isNew) {
-            return Admission.KNOWN;
+    }
+
+    private Request request(ByteString envelope, Digest digest, Validation.Applicant applicant) {
+        return applicant
+                .client()
+                .map(client -> new Request(envelope, digest, client, state.membership.isOf(client)))
+                .orElseThrow();
+    }
+
+    /** The batch of these envelopes, if all of them are pending. */
+    Optional<Batch> find(List<Digest> digests) {
+        List<Request> found = digests.stream()
+                .map(pool::findAnywhere)
+                .flatMap(Optional::stream)
+                .toList();
+        return found.size() == digests.size() ? Optional.of(batchOf(found)) : Optional.empty();
+    }
+
+    private static Batch batchOf(List<Request> requests) {
+        return requests.isEmpty()
+                ? Batch.EMPTY
+                : Batch.of(Lists.transform(requests, Request::envelope), Lists.transform(requests, Request::digest));
+    }
+
+    /** The leader's batch for a sequence. It is empty if no envelope may be proposed now. */
+    Batch nextBatch(long sequence) {
+        while (true) {
+            List<Request> taken = pool.take(sequence);
+            Batch batch = taken.isEmpty() ? Batch.EMPTY : state.validation.proposable(batchOf(taken));
+
+            Set<Digest> kept = new LinkedHashSet<>(batch.digests());
+            boolean hasForgotten = false;
+            for (Request request : taken) {
+                if (!kept.contains(request.digest())) {
+                    hasForgotten |= forgetIfSpent(request);
+                    pool.putBack(request.digest());
+                }
+            }
+            if (!batch.isEmpty() || !hasForgotten) {
+                return batch;
+            }
         }
-        return isTaken
-                ? new Admission(Admission.Outcome.TAKEN, "", displaced)
-                : new Admission(Admission.Outcome.BUSY, "more is pending than is ordered in good time", displaced);
     }
 
-    /** The backlog limit applies neither to forwarded envelopes nor to the few that replicas sign. */
-    private boolean isInTime(
-            PendingPool.Origin origin, ByteString envelope, Digest digest, List<ByteString> displaced) {
-        return origin.via() != state.me
-                || state.membership.isOf(origin.client())
-                || state.pool.isInTime(origin.client(), envelope, digest, state.nowMicros, displaced::add);
+    /** On an executed batch: update the pool. The leader serves by turn and not by age, so any batch restarts its own timer. */
+    void onExecuted(long sequence, Batch batch, List<EnvelopeWork> work) {
+        for (Digest digest : batch.digests()) {
+            if (pool.find(digest).isEmpty()) {
+                overtaken.add(digest);
+            }
+            if (overtaken.size() > OVERTAKEN_KEPT_MAX) {
+                overtaken.remove(overtaken.iterator().next());
+            }
+        }
+        work.stream().filter(done -> !done.isFinished()).forEach(done -> overtaken.remove(done.envelope()));
+        executedMicros = state.nowMicros;
+        pool.executed(sequence, batch.digests(), work, state.nowMicros);
+        forgetSpent();
+        if (state.leads()) {
+            pool.restartTimer(state.nowMicros);
+        }
     }
 
-    private boolean mayHaveMorePending(PendingPool.Origin origin) {
-        return !state.membership.isOf(origin.client()) || state.pool.count(origin) < OWN_OF_REPLICA_MAX;
+    /** Forgets the oldest envelopes while they are spent. Others are found when they become the oldest, or have their turn. */
+    void forgetSpent() {
+        boolean isSpent = true;
+        while (isSpent) {
+            isSpent = pool.oldest().map(this::forgetIfSpent).orElse(false);
+        }
+    }
+
+    private boolean forgetIfSpent(Request request) {
+        boolean isSpent = state.validation.isSpent(request.envelope(), request.digest());
+        if (isSpent) {
+            pool.remove(request.digest(), state.nowMicros);
+        }
+        return isSpent;
+    }
+
+    /** On the timer of the oldest envelope: send FORWARD. The leader would refuse a stranger's, so drop that instead. */
+    void tick() {
+        while (state.nowMicros >= nextWakeMicros()) {
+            Request oldest = pool.oldest().orElseThrow();
+            if (state.validation.admits(oldest.envelope(), oldest.digest()).isStranger()) {
+                pool.remove(oldest.digest(), state.nowMicros);
+            } else {
+                state.send(state.regencies.leader(), new Message.Forward(oldest.envelope()));
+                pool.forwarded(state.nowMicros);
+            }
+        }
+    }
+
+    /** A replica also forwards after its own STOP, because the others may go on in the regency. */
+    long nextWakeMicros() {
+        boolean mayForward = state.takesPart() && state.regencies.isSynced() && !state.leads();
+        return mayForward ? pool.forwardAtMicros(timeout.timeoutMicros()) : Long.MAX_VALUE;
     }
 
     /**
@@ -142,7 +213,7 @@ public final class Admitting {
             TAKEN,
             /** The envelope was pending already, or its answer is on its way. */
             KNOWN,
-            /** More is pending than the group orders in good time: the client should send it again later, and less often. */
+            /** The group is overloaded: the client should send it again later, and less often. */
             BUSY,
             /** It will not be ordered, however often it is sent. */
             REFUSED
@@ -150,6 +221,8 @@ public final class Admitting {
 
         public static final Admission ANSWERED = new Admission(Outcome.KNOWN, "its answer is on its way");
         static final Admission KNOWN = new Admission(Outcome.KNOWN, "");
+        static final Admission QUEUED = busy("it is pending behind more than half a leader timeout of other work");
+        static final String FULL = "the pool is full";
 
         /** The client should try again later. */
         public static Admission busy(String reason) {

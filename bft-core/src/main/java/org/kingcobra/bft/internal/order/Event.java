@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.Digest;
 
 /** What happens to a replica. */
@@ -20,9 +21,9 @@ public sealed interface Event {
      * A delivered batch was executed.
      *
      * @param nextRoster the membership that a command of the batch has ordered
-     * @param waitingOn digests of the batch's envelopes that stay pending
+     * @param work the batch's work for each envelope. An envelope that is not listed is finished
      */
-    record Executed(long sequence, Optional<Roster> nextRoster, List<Digest> waitingOn) implements Event {
+    record Executed(long sequence, Optional<Roster> nextRoster, List<EnvelopeWork> work) implements Event {
         @Override
         public void visit(Visitor visitor) {
             visitor.executed(this);

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.PastVotes.RecalledVotes;
+import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -24,7 +25,7 @@ final class OrderState {
     Membership membership;
     Regencies regencies;
     final Instances instances;
-    final PendingPool pool;
+    final RequestPool pool;
     final RetainedDecisions retained;
     private final Identity identity;
     private final Digest incarnation;
@@ -47,7 +48,8 @@ final class OrderState {
         this.validation = validation;
         this.incarnation = incarnation.nonce();
         this.instances = new Instances(settings, incarnation.stable());
-        this.pool = new PendingPool(settings, me, replica.membership().size().n());
+        this.pool =
+                new RequestPool(settings.pendingEnvelopesMax(), settings.batchEnvelopesMax(), settings.batchBytesMax());
         this.retained = new RetainedDecisions(settings);
         this.past = new PastVotes();
         RecalledVotes recalled = new RecalledVotes(instances);
@@ -65,7 +67,6 @@ final class OrderState {
 
     private void configure() {
         isVoter = votesIn(membership.configuration());
-        pool.awaited.resize(membership.size().n());
     }
 
     private boolean votesIn(Configuration configuration) {
@@ -200,7 +201,7 @@ final class OrderState {
 
     /** Since when it waits for an envelope, for a sequence that it has voted on, or for the end of a membership. */
     OptionalLong waitingSinceMicros() {
-        long since = pool.awaited.oldestMicros().orElse(Long.MAX_VALUE);
+        long since = pool.waitingSinceMicros().orElse(Long.MAX_VALUE);
         for (Instance instance : instances.after(instances.executed())) {
             since = instance.isVotedOn() ? Math.min(since, instance.votedMicros()) : since;
         }

@@ -45,16 +45,16 @@ public final class OrderingReplica {
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         state = new OrderState(replica, settings, validation, incarnation);
         timeout = new LeaderTimeout(settings);
-        admitting = new Admitting(state);
+        admitting = new Admitting(state, timeout);
         term = new LeaderTerm(state, timeout);
         leaderChange = new LeaderChange(state, timeout, term);
         voting = new Voting(state, leaderChange);
-        proposing = new Proposing(state, voting, leaderChange, term);
+        proposing = new Proposing(state, admitting, voting, leaderChange, term);
         checkpoints = new Checkpoints(state, timeout);
         fetching = new Fetching(state, leaderChange, checkpoints);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
-        timers = new Timers(state, timeout, fetching, detector);
+        timers = new Timers(state, timeout, fetching, detector, admitting);
     }
 
     /**
@@ -78,7 +78,8 @@ public final class OrderingReplica {
         Optional<Refusal> ofThisStep = state.refusal;
         term.onRegency();
         detector.onRegency();
-        timers.forwarding.onRegency();
+
+
         early.take().forEach(eventHandlers::received);
         if (wasSynced) {
             fetching.onRegencyStarted();
@@ -143,14 +144,12 @@ public final class OrderingReplica {
     private void executed(Event.Executed done) {
         term.onExecuted(state.waitingSinceMicros());
         state.instances.execute(done.sequence());
-        detector.onExecuted();
-        state.instances.find(done.sequence()).flatMap(Instance::decidedBatch).ifPresent(batch -> {
-            admitting.onExecuted(batch, done.waitingOn());
-            timers.forwarding.onExecuted(batch);
-            state.pool.ordered(batch, state.nowMicros);
-            state.pool.remove(batch, done.waitingOn(), state.validation);
-            state.pool.awaited.reserveOldest(state.nowMicros);
-        });
+                detector.onExecuted();
+
+        state.instances
+                .find(done.sequence())
+                .flatMap(Instance::decidedBatch)
+                .ifPresent(batch -> admitting.onExecuted(done.sequence(), batch, done.work()));
         state.progressed();
         done.nextRoster().ifPresent(state::follow);
         if (state.moveOn()) {
@@ -168,7 +167,7 @@ public final class OrderingReplica {
         if (checkpoint.sequence() > state.instances.executed() || state.isDiverged()) {
             state.instances.restore(checkpoint);
             state.settle(done.roster(), done.nextRoster());
-            state.pool.forgetSpent(state.validation);
+            admitting.forgetSpent();
             state.pool.startOver(); // what this replica proposed may have found no room
             timeout.startOver(state.nowMicros);
             checkpoints.onRestored(checkpoint);

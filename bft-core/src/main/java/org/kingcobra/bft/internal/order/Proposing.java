@@ -12,14 +12,16 @@ final class Proposing {
     static final long AHEAD_BYTES_MAX = 64L << 20;
 
     private final OrderState state;
+    private final Admitting admitting;
     private final Voting voting;
     private final LeaderChange leaderChange;
     private final LeaderTerm term;
     private Slot lastProposed;
 
-    Proposing(OrderState state, Voting voting, LeaderChange leaderChange, LeaderTerm term) {
+    Proposing(OrderState state, Admitting admitting, Voting voting, LeaderChange leaderChange, LeaderTerm term) {
         this.term = term;
         this.state = state;
+        this.admitting = admitting;
         this.voting = voting;
         this.leaderChange = leaderChange;
         this.lastProposed = state.slot(0);
@@ -41,7 +43,7 @@ final class Proposing {
             return;
         }
         for (long sequence = nextFree(); state.isInWindow(sequence) && isDue(sequence); sequence = nextFree()) {
-            Batch batch = state.pool.take(state.validation);
+            Batch batch = admitting.nextBatch(sequence);
             if (batch.isEmpty() && !mustBeFilled(sequence)) {
                 return;
             }
@@ -136,7 +138,7 @@ final class Proposing {
         boolean isIntact = message.envelopes().size() <= state.settings.batchEnvelopesMax()
                 && vote.digest().equals(Batch.digestOf(message.envelopes()));
         if (isFromLeader(vote) && state.require(isIntact, Refusal.MALFORMED)) {
-            state.pool
+            admitting
                     .find(message.envelopes())
                     .ifPresentOrElse(batch -> onPropose(new Message.Propose(vote, batch)), () -> fetch(vote));
         }

@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 
 /** What happens because time passes (rule 7). Source: Castro and Liskov, OSDI 1999, section 4.5.2. */
 final class Timers {
-    final Forwarding forwarding;
+    private final Admitting admitting;
 
     private final OrderState state;
     private final LeaderTimeout timeout;
@@ -12,12 +12,12 @@ final class Timers {
     private final FailureDetector detector;
     private boolean mayRejoin;
 
-    Timers(OrderState state, LeaderTimeout timeout, Fetching fetching, FailureDetector detector) {
+    Timers(OrderState state, LeaderTimeout timeout, Fetching fetching, FailureDetector detector, Admitting admitting) {
         this.state = state;
         this.timeout = timeout;
         this.fetching = fetching;
         this.detector = detector;
-        this.forwarding = new Forwarding(state, timeout);
+        this.admitting = admitting;
     }
 
     /** This incarnation has the newest state, so it may ask to rejoin (rule 11). */
@@ -28,10 +28,10 @@ final class Timers {
     /** On the leader timeout, if something is still awaited: suspect the leader. */
     void tick() {
         if (isLeaderLate()) {
-            state.pool.forgetSpent(state.validation); // nobody is to blame where there is nothing left to do
+            admitting.forgetSpent(); // nobody is to blame where there is nothing left to do
         }
         detector.tick(isLeaderLate());
-        forwarding.tick();
+        admitting.tick();
         if (state.nowMicros >= timeout.tellAtMicros(isBusy(state.waitingSinceMicros()))) {
             timeout.told(state.nowMicros);
             fetching.onStatusTimer();
@@ -42,7 +42,7 @@ final class Timers {
     long nextWakeMicros() {
         OptionalLong waiting = state.waitingSinceMicros();
         long suspicionMicros = detector.nextWakeMicros(waiting, nextSuspicionMicros(waiting));
-        return Math.min(timeout.tellAtMicros(isBusy(waiting)), Math.min(suspicionMicros, forwarding.nextWakeMicros()));
+        return Math.min(timeout.tellAtMicros(isBusy(waiting)), Math.min(suspicionMicros, admitting.nextWakeMicros()));
     }
 
     private long nextSuspicionMicros(OptionalLong waiting) {
@@ -141,11 +141,6 @@ final class Timers {
         /** When the regency is given up if it has not started. */
         long startByMicros() {
             return sinceMicros + timeoutMicros();
-        }
-
-        /** When the oldest envelope is passed on to the leader. */
-        long forwardAtMicros(long waitingSinceMicros) {
-            return Math.max(waitingSinceMicros, sinceMicros) + timeoutMicros() / 2;
         }
 
         void told(long nowMicros) {

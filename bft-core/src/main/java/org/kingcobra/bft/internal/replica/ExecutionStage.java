@@ -206,7 +206,7 @@ final class ExecutionStage {
         accusing.read(host);
         boolean hasOrdered = Rosters.newestId(host) > before;
         Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(host)) : Optional.empty();
-        events.add(new Event.Executed(sequence, ordered, execution.waitingOn()));
+        events.add(new Event.Executed(sequence, ordered, execution.work()));
         if (schedule.lastSequence() == sequence) {
             digestSomePages();
         } else if (parts.order().mayCheckpointAt(sequence)) {

@@ -16,6 +16,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
 import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.membership.ConfigurationChain;
 
 /** The ordering protocol of docs/PROTOCOL.md, with all replicas in this process. */
@@ -54,6 +55,8 @@ final class SmartEngine implements OrderingEngine {
         OrderSettings usual = OrderSettings.DEFAULT;
         return usual.withWindow(rules.window(), rules.checkpointInterval())
                 .withDeferralBytesMax(Math.min(usual.deferralBytesMax(), rules.deferralBytesMax()))
+                .withPendingEnvelopesMax((int)
+                        Math.min(usual.pendingEnvelopesMax(), rules.pendingBytesMax() / RequestPool.ENVELOPE_BYTES))
                 .withBatchesUpTo(settings.batchEnvelopesMax(), settings.envelopeBytesMax())
                 .withTimersMicros(
                         TimeUnit.MILLISECONDS.toMicros(settings.leaderTimeoutMillis()),

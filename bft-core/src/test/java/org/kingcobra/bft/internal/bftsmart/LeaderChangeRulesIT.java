@@ -44,9 +44,9 @@ class LeaderChangeRulesIT {
 
     @BeforeEach
     void freshRules() {
-        RequestPool pool = new RequestPool(
-                RequestPool.Surroundings.of(group.layer(SELF)),
-                new RequestPool.Limits(10_000, 10, 10_000, 100),
+        ArtifactPool pool = new ArtifactPool(
+                ArtifactPool.Surroundings.of(group.layer(SELF)),
+                new ArtifactPool.Limits(10_000, 10, 10_000, 100),
                 bytes -> true);
         Validity validity = new Validity(new ArtifactBatch.Limits(400, 10_000), pool, group.recorder(SELF)::admits);
         Certificates certificates = new Certificates(SIZE, SELF);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
@@ -16,7 +15,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
-import org.kingcobra.bft.internal.execution.BatchExecution.WorkShares;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -27,8 +26,8 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class WorkSharesTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final Identity BOB = ServiceHarness.identity("bob");
-    private static final String QUARTER = Long.toString(WorkShares.CLIENT_STEPS_MAX / 4);
-    private static final String MORE_THAN_A_SHARE = Long.toString(WorkShares.CLIENT_STEPS_MAX);
+    private static final String QUARTER = Long.toString(EnvelopeWork.CLIENT_STEPS_MAX / 4);
+    private static final String MORE_THAN_A_SHARE = Long.toString(EnvelopeWork.CLIENT_STEPS_MAX);
 
     /** Does as much work as it is told, and counts how often. */
     private static final class Miner implements Service {
@@ -84,9 +83,9 @@ class WorkSharesTest {
     }
 
     @Test
-    void oneClientsWorkTakesNothingFromAnothers() {
-        List<Reply> replies = harness.orderTogether(List.of(envelope(ALICE, 4, QUARTER), envelope(BOB, 3, QUARTER)));
-
+    void anEighthOfAShareIsLeftAfterTheMostExpensiveClient() {
+        String small = Long.toString(EnvelopeWork.CLIENT_STEPS_MAX / 32);
+        List<Reply> replies = harness.orderTogether(List.of(envelope(ALICE, 4, QUARTER), envelope(BOB, 3, small)));
         assertEquals(List.of("1", "2", "3", "ahead", "4", "5", "6"), texts(replies));
     }
 
@@ -139,22 +138,10 @@ class WorkSharesTest {
 
     @Test
     void allClientsTogetherAreBoundedAsWell() {
-        int clients = (int) (WorkShares.BATCH_STEPS_MAX / WorkShares.CLIENT_STEPS_MAX) + 2;
-        List<ByteString> envelopes = IntStream.range(0, clients)
-                .mapToObj(i -> envelope(ServiceHarness.identity("client " + i), 3, QUARTER))
-                .toList();
-
-        long ahead = harness.orderTogether(envelopes).stream()
-                .filter(reply -> reply.is(HostStatus.AHEAD))
-                .count();
-
-        assertEquals(0, ahead); // three quarters of all shares fit
-        assertTrue(harness
-                .orderTogether(IntStream.range(0, 2 * clients)
-                        .mapToObj(i -> envelope(ServiceHarness.identity("another " + i), 3, QUARTER))
-                        .toList())
-                .stream()
-                .anyMatch(reply -> reply.is(HostStatus.AHEAD)));
+        ByteString second = envelope(BOB, 3, QUARTER);
+        List<Reply> replies = harness.orderTogether(List.of(envelope(ALICE, 3, QUARTER), second));
+        assertEquals(List.of("1", "2", "3", "4", "ahead", "ahead"), texts(replies));
+        assertEquals(List.of("4", "5", "6"), texts(harness.order(second)));
     }
 
     @Test

@@ -19,7 +19,8 @@ import org.kingcobra.bft.internal.order.Admitting.Admission;
  * time. Whatever they send, the follower must come to suspect it.
  */
 class CensorshipProperties {
-    private static final int PATIENCE_MILLIS = 30_000;
+    /** The first round may be older than the censored envelope, and a leader may hold it for almost a timeout. */
+    private static final int SUSPECTED_MILLIS = 2_000;
 
     /** So many envelopes, signed by so many keys in turn. */
     record Burst(int envelopes, int keys, int bytes, boolean isForwarded) {}
@@ -46,26 +47,26 @@ class CensorshipProperties {
                 .as(Attack::new);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 100)
     void theLeaderIsSuspected(@ForAll("attacks") Attack attack) {
-        assertSuspectedWithin(PATIENCE_MILLIS, attack);
+        assertSuspectedWithin(SUSPECTED_MILLIS, attack);
     }
 
     @Example
-    void aDisplacedEnvelopeKeepsItsTimerInTheReservedPlace() {
+    void smallEnvelopesOfManyKeysDoNotRestartTheTimer() {
         List<Burst> round = List.of(new Burst(1, 1, 22_000, false), new Burst(5, 5, 50, false));
         assertSuspectedWithin(1_100, new Attack(5_000, 700, false, false, round));
     }
 
     @Example
-    void anEnvelopeThatLeftThePoolReturnsToASafePlace() {
+    void aBurstThatFillsThePoolDoesNotDisplaceTheOldestEnvelope() {
         assertSuspectedWithin(2_000, new Attack(30_000, 700, false, false, List.of(new Burst(26, 5, 50, false))));
     }
 
     @Example
-    void aLeaderCannotTakeAnEnvelopesTurnAwayByForwardingIt() {
+    void aLeaderCannotStopAnEnvelopesTimerByForwardingIt() {
         List<Burst> round = List.of(new Burst(1, 1, 50, false), new Burst(2, 2, 200_000, false));
-        assertSuspectedWithin(PATIENCE_MILLIS, new Attack(200_000, 300, true, true, round));
+        assertSuspectedWithin(SUSPECTED_MILLIS, new Attack(200_000, 300, true, true, round));
     }
 
     private static void assertSuspectedWithin(int millis, Attack attack) {
@@ -77,7 +78,9 @@ class CensorshipProperties {
     }
 
     private static final class Run {
-        final Scene follower = ForwardingTest.scene(2);
+        /** Its pool holds one envelope of each key, and less than the largest rounds. */
+        final Scene follower = ForwardingTest.scene(2, 64, 1 << 25);
+
         final Attack attack;
         final ByteString victim;
         final List<ByteString> unordered = new ArrayList<>();

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -54,37 +55,22 @@ class CrowdedPoolTest {
     }
 
     @Test
-    void aPeerGetsNothingPastAFollowersBoundByForwardingItFirst() {
+    void forwardedEnvelopesTakeNoRoomFromClientsAndRunNoTimer() {
         OrderingReplica follower = replica(1);
         forwardMany(3, follower);
-
-        for (int i = 63; i >= 0; i--) {
-            follower.step(new Event.Received(3, new Message.Forward(envelope("3." + i))), 2);
-            follower.submit(envelope("3." + i), 2);
-        }
-
-        assertEquals(32, follower.pendingEnvelopes());
+        assertEquals(0, follower.pendingEnvelopes());
+        assertFalse(Scene.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
     }
 
     @Test
-    void onePeerFillsASixteenthOfTheLeadersPool() {
-        OrderingReplica leader = replica(0);
-        forwardMany(1, leader);
-        assertEquals(64, leader.pendingEnvelopes());
-
-        forwardMany(2, leader);
-        assertEquals(128, leader.pendingEnvelopes());
-    }
-
-    @Test
-    void requestsThatTheirClientsHaveGivenUpAreAwaitedInTurn() {
+    void requestsThatTheirClientsHaveGivenUpAreForwardedInTurn() {
         OrderingReplica follower = replica(1);
         for (int i = 0; i < 32; i++) {
             assertEquals(
                     Admission.Outcome.TAKEN,
                     follower.submit(envelope("" + i), 1).outcome());
         }
-        // The six awaited ones are ordered, and no further request comes.
+        // The six oldest are ordered, and no further request comes.
         List<Batch> awaited = List.of(Scene.batch("0", "1", "2"), Scene.batch("3", "4", "5"));
         for (int sequence = 1; sequence <= awaited.size(); sequence++) {
             Batch batch = awaited.get(sequence - 1);

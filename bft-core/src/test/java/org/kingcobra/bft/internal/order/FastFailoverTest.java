@@ -47,31 +47,30 @@ class FastFailoverTest {
     }
 
     @Test
-    void anIdleLeaderGetsARequestEarlyAndOnceMoreHalfWay() {
+    void theLeaderGetsTheOldestRequestEarlyAndAgainAfterHalfATimeout() {
         Scene scene = replica(2);
         scene.submit("one");
         assertEquals(
                 List.of(false, true, false, true, false),
-                Stream.of(60, 70, 400, 510, 600)
+                Stream.of(60, 70, 560, 570, 600)
                         .map(micros -> said(scene.tickAt(micros)).contains("Forward >0"))
                         .toList());
     }
 
     /** Otherwise an overloaded leader would get each request n times. */
     @Test
-    void aBusyLeaderGetsARequestOnlyAfterTwoBatchesOfLaterOnes() {
+    void aBusyLeaderGetsOneRequestAtATime() {
         Scene scene = replica(2);
-        scene.submit("skipped");
-        scene.hear(0, Scene.propose(0, 1, Scene.batch("a")));
-        assertFalse(said(scene.tickAt(200)).contains("Forward >0"));
         scene.submit("a");
         scene.submit("b");
-        scene.decides(1, Scene.batch("a"));
+        scene.submit("c");
+        assertEquals(1, Collections.frequency(said(scene.tickAt(200)), "Forward >0"));
+        scene.decides(1, Scene.batch("c"));
         scene.executes(1);
         assertFalse(said(scene.tickAt(210)).contains("Forward >0"));
-        scene.decides(2, Scene.batch("b"));
+        scene.decides(2, Scene.batch("a"));
         scene.executes(2);
-        assertTrue(said(scene.tickAt(220)).contains("Forward >0"));
+        assertTrue(scene.tickAt(220).contains(new Effect.Send(0, new Message.Forward(ByteString.copyFromUtf8("b")))));
     }
 
     @Test

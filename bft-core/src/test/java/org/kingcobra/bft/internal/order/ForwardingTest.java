@@ -6,22 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /** Envelopes that a leader passes over, while it serves others. An envelope's first character names its client. */
 class ForwardingTest {
     private static final int TIMEOUT_MILLIS = 1_000;
-    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
-            .withWindow(8, 1 << 20)
-            .withBatchesUpTo(400, 1 << 25)
-            .withTimersMicros(1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000);
+    private static final OrderSettings SETTINGS =
+            OrderSettings.DEFAULT.withWindow(8, 1 << 20).withTimersMicros(1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000);
 
     private final Scene follower = scene(2);
     /** When an envelope of client 1 was forwarded. */
@@ -29,14 +29,22 @@ class ForwardingTest {
 
     private final List<Long> suspicionsMillis = new ArrayList<>();
 
-    static Scene scene(int seat) {
-        return new Scene(seat, Incarnation.first(4), SETTINGS, new Scene.Trust() {
-            @Override
-            public Applicant admits(ByteString envelope, Digest digest) {
-                return Applicant.of(
-                        new ClientId(Digest.of(envelope.substring(0, 1)).bytes()));
-            }
-        });
+    private static Scene scene(int seat) {
+        return scene(seat, 32, 1 << 20);
+    }
+
+    static Scene scene(int seat, int pendingEnvelopesMax, int batchBytesMax) {
+        return new Scene(
+                seat,
+                Incarnation.first(4),
+                SETTINGS.withPendingEnvelopesMax(pendingEnvelopesMax).withBatchesUpTo(400, batchBytesMax),
+                new Scene.Trust() {
+                    @Override
+                    public Applicant admits(ByteString envelope, Digest digest) {
+                        return Applicant.of(
+                                new ClientId(Digest.of(envelope.substring(0, 1)).bytes()));
+                    }
+                });
     }
 
     private static String envelope(int client, int bytes) {
@@ -102,10 +110,51 @@ class ForwardingTest {
     }
 
     @Test
-    void anEnvelopeThatKeepsLosingItsPlaceIsForwardedAsSkippedOnce() {
+    void onlyTheOldestEnvelopeIsForwarded() {
         censor(TIMEOUT_MILLIS / 2, envelope(3, 30_000), envelope(1, 20_000));
+        assertEquals(List.of(), forwardsMillis);
+        order(Scene.batch(envelope(3, 30_000)));
+        advanceTo(TIMEOUT_MILLIS / 2);
+        assertEquals(List.of(TIMEOUT_MILLIS / 2L), forwardsMillis);
+    }
 
-        assertEquals(1, forwardsMillis.size(), forwardsMillis::toString);
+    @Test
+    void aLeaderThatServesTheOldestEnvelopeInTimeIsNeverSuspectedHoweverLongTheOthersWait() {
+        IntStream.range(0, 10).forEach(i -> watch(follower.submit("2 " + i)));
+        for (int now = 1; now <= 9_000; now++) {
+            advanceTo(now);
+            if (now % 900 == 0) {
+                order(Scene.batch("2 " + (now / 900 - 1)));
+            }
+        }
+        assertEquals(List.of(), suspicionsMillis);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyAnExecutedOperationRestartsTheTimerOfAnUnfinishedEnvelope(boolean hasProgressed) {
+        Batch batch = Scene.batch("1 long");
+        EnvelopeWork work = new EnvelopeWork(
+                batch.digests().get(0), new ClientId(Digest.ZERO.bytes()), 1_000, hasProgressed, false);
+        watch(follower.submit("1 long"));
+        for (int now = 1; now <= TIMEOUT_MILLIS; now++) {
+            advanceTo(now);
+            if (now % 300 == 0) {
+                watch(follower.decides(now / 300, batch));
+                watch(follower.happens(new Event.Executed(now / 300, Optional.empty(), List.of(work))));
+            }
+        }
+        assertEquals(hasProgressed ? List.of() : List.of((long) TIMEOUT_MILLIS), suspicionsMillis);
+    }
+
+    @Test
+    void aRepeatedEnvelopeGetsBusyOnlyWhileOthersAreExecutedAheadOfIt() {
+        submit(follower, "1 waits");
+        follower.now += 600_000;
+        assertEquals(Admission.Outcome.KNOWN, submit(follower, "1 waits").outcome());
+        order(Scene.batch("2 other"));
+        assertEquals(Admission.Outcome.BUSY, submit(follower, "1 waits").outcome());
+        assertEquals(1, follower.replica.pendingEnvelopes());
     }
 
     @Test
@@ -127,147 +176,52 @@ class ForwardingTest {
         assertTrue(forwardsMillis.get(0) >= TIMEOUT_MILLIS / 16, forwardsMillis::toString);
     }
 
-    @Test
-    void oneLargeEnvelopeATimeoutIsNeitherRefusedNorDisplacedForSmallOnes() {
-        assertEquals(Admission.Outcome.TAKEN, submit(follower, "2 before").outcome());
-        assertEquals(
-                Admission.Outcome.TAKEN, submit(follower, envelope(1, 900_000)).outcome());
-        assertEquals(new Admission(Admission.Outcome.TAKEN, "", List.of()), submit(follower, "2 after"));
-        order(Scene.batch(envelope(1, 900_000)));
-        follower.now += 1_000L * TIMEOUT_MILLIS - 1;
-
-        assertEquals(
-                Admission.Outcome.BUSY, submit(follower, envelope(3, 1_000_000)).outcome());
-        follower.now++;
-        assertEquals(
-                Admission.Outcome.TAKEN,
-                submit(follower, envelope(3, 1_000_000)).outcome());
-    }
-
-    @Test
-    void clientsTakeTurnsAtThePlaceForLargeEnvelopes() {
-        submit(follower, "2 small");
-        submit(follower, envelope(3, 40_000));
-        assertEquals(
-                Admission.Outcome.BUSY, submit(follower, envelope(1, 200_000)).outcome());
-        order(Scene.batch(envelope(3, 40_000)));
-        follower.now += 1_000L * TIMEOUT_MILLIS;
-
-        submit(follower, envelope(3, 40_001));
-
-        assertEquals(
-                Admission.Outcome.TAKEN, submit(follower, envelope(1, 200_000)).outcome());
-    }
-
-    /** Each of 32 clients has one small envelope pending, so none of them makes room. */
     @ParameterizedTest
-    @ValueSource(ints = {100, 8_000, 30_000})
-    void aRefusedEnvelopeGetsASafePlaceWhenItIsSentAgain(int bytes) {
-        fillWithSmallOnes();
-        assertEquals(
-                Admission.Outcome.BUSY, submit(follower, envelope(1, bytes)).outcome());
-
-        assertEquals(
-                Admission.Outcome.TAKEN, submit(follower, envelope(1, bytes)).outcome());
-
-        assertEquals(Admission.Outcome.BUSY, submit(follower, "2 small").outcome());
-        assertEquals(33, follower.replica.pendingEnvelopes());
-    }
-
-    @Test
-    void roomIsKeptForAnEarlierRefusedEnvelopeUntilItsClientGivesUp() {
-        fillWithSmallOnes();
-        submit(follower, envelope(1, 30_000));
-        submit(follower, "2 later");
-
-        follower.now += 900_000;
-        assertEquals(Admission.Outcome.BUSY, submit(follower, "2 later").outcome());
-        follower.now += 200_000;
-        submit(follower, "2 later");
-
-        assertEquals(Admission.Outcome.TAKEN, submit(follower, "2 later").outcome());
-    }
-
-    /** Otherwise a leader could raise and lower the bound so that the envelope is always in the wrong queue. */
-    @Test
-    void anEnvelopeThatWasLargeKeepsItsTurnAmongLargeOnesWhenTheBoundGrows() {
-        submit(follower, envelope(3, 40_000));
-        assertEquals(
-                Admission.Outcome.BUSY, submit(follower, envelope(1, 140_000)).outcome());
-        order(Scene.batch(envelope(3, 40_000)));
-        order(Scene.batch(IntStream.range(0, 150).mapToObj(i -> "2 " + i).toArray(String[]::new)));
-        submit(follower, "2 small");
-        follower.now += 1_000L * TIMEOUT_MILLIS;
-
-        assertEquals(
-                Admission.Outcome.BUSY, submit(follower, envelope(4, 900_000)).outcome());
-    }
-
-    @Test
-    void nobodyPassesAnEnvelopeThatWasFirstInTheQueueAndDidNotFit() {
-        fillWithSmallOnes();
-        List.of(envelope(3, 20_000), envelope(3, 20_000), envelope(1, 20_000), envelope(1, 20_000), "2 later")
-                .forEach(envelope -> submit(follower, envelope));
-        order(Scene.batch(envelope(3, 20_000)));
-
-        assertEquals(Admission.Outcome.BUSY, submit(follower, "2 later").outcome());
-        assertEquals(
-                Admission.Outcome.TAKEN, submit(follower, envelope(1, 20_000)).outcome());
-    }
-
-    private void fillWithSmallOnes() {
-        IntStream.range(0, 32).forEach(key -> submit(follower, (char) ('A' + key) + " small"));
-    }
-
-    /** Its bytes take far less time than as many bytes of small envelopes. */
-    @Test
-    void oneLargeEnvelopeDoesNotPassForAFastGroup() {
-        submit(follower, envelope(1, 1_000_000));
-        order(Scene.batch(envelope(1, 1_000_000)));
-
-        long taken = IntStream.range(0, 250)
-                .filter(i -> submit(follower, "2 " + i).outcome() == Admission.Outcome.TAKEN)
-                .count();
-
-        assertEquals(32, taken);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"20000, false", "30000, false", "20000, true", "30000, true"})
-    void aFloodOfManyKeysDisplacesNothingThatAFollowerAwaits(int bytes, boolean wasPending) {
+    @CsvSource({"200, false", "900000, false", "200, true", "900000, true"})
+    void aFloodOfManyKeysKeepsNoForwardedEnvelopeFromTheFirstPlace(int bytes, boolean wasPending) {
         Scene leader = scene(0);
-        ByteString awaited = ByteString.copyFromUtf8(envelope(1, bytes));
+        ByteString forwarded = ByteString.copyFromUtf8(envelope(1, bytes));
+        submit(leader, "2 oldest");
         if (wasPending) {
-            submit(leader, awaited.toStringUtf8());
+            submit(leader, forwarded.toStringUtf8());
         }
-        leader.replica.step(new Event.Received(2, new Message.Forward(awaited)), leader.now);
-
+        leader.replica.step(new Event.Received(2, new Message.Forward(forwarded)), leader.now);
         for (char key = 'A'; key <= 'z'; key++) {
-            assertEquals(List.of(), submit(leader, key + " flood").displaced());
+            submit(leader, key + " flood");
         }
+
+        assertEquals(forwarded, written(leader).envelopes().get(0));
     }
 
     @Test
-    void aPeerCannotProtectMoreThanItMayAwait() {
+    void aPeerHasOneSlot() {
         Scene leader = scene(0);
         for (int i = 0; i < 100; i++) {
             leader.replica.step(
                     new Event.Received(2, new Message.Forward(ByteString.copyFromUtf8("1 " + i))), leader.now);
         }
-
-        assertEquals(Admission.Outcome.TAKEN, submit(leader, "2 small").outcome());
-        assertEquals(32 + 5 + 1, leader.replica.pendingEnvelopes());
+        assertEquals(Scene.batch("1 99"), written(leader));
     }
 
-    /** Otherwise the follower that awaits it would blame a correct leader. */
     @Test
-    void aLeaderKeepsALargeEnvelopeThatWasForwarded() {
-        Scene leader = scene(0);
-        submit(leader, envelope(3, 900_000));
-        leader.replica.step(
-                new Event.Received(2, new Message.Forward(ByteString.copyFromUtf8(envelope(1, 900_000)))), leader.now);
+    void aLeaderDropsSpentEnvelopesAndProposesTheNextOnesAtOnce() {
+        Scene leader = new Scene(0, Incarnation.first(4), Scene.SETTINGS, new Scene.Trust() {
+            @Override
+            public Batch proposable(Batch all) {
+                return all.only(i -> !isSpent(all.envelopes().get(i), Digest.ZERO));
+            }
+        });
+        List.of("spent 1", "spent 2", "spent 3", "open").forEach(envelope -> submit(leader, envelope));
+        assertEquals(Scene.batch("open"), written(leader));
+        assertEquals(1, leader.replica.pendingEnvelopes());
+    }
 
-        assertEquals(List.of(), submit(leader, "2 small").displaced());
-        assertEquals(3, leader.replica.pendingEnvelopes());
+    /** The first batch that the leader logs when its inbox is empty. */
+    private static Batch written(Scene leader) {
+        return leader.replica.step(new Event.Settled(), leader.now).stream()
+                .filter(effect -> effect instanceof Effect.Append append && append.entry() instanceof LogRecord.Wrote)
+                .map(effect -> ((LogRecord.Wrote) ((Effect.Append) effect).entry()).batch())
+                .findFirst()
+                .orElseThrow();
     }
 }

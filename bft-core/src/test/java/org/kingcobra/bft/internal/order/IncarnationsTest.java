@@ -200,11 +200,6 @@ class IncarnationsTest {
             replica.submit(ByteString.copyFromUtf8("reading " + i), 1);
         }
         assertEquals(Admitting.OWN_OF_REPLICA_MAX, replica.pendingEnvelopes());
-        for (int i = 0; i < 50; i++) { // and no others keep out what a further replica waits for
-            ByteString forwarded = ByteString.copyFromUtf8("forwarded " + i);
-            replica.step(new Event.Received(2, new Message.Forward(forwarded)), 1);
-        }
-        assertEquals(2 * Admitting.OWN_OF_REPLICA_MAX, replica.pendingEnvelopes());
     }
 
     /** All others forward what is late, and a signature is dear. */

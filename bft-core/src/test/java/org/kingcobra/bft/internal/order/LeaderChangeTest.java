@@ -53,12 +53,12 @@ class LeaderChangeTest {
     }
 
     @Test
-    void anEnvelopeIsForwardedToTheLeaderHalfWay() {
+    void anEnvelopeIsForwardedToTheLeaderEarlyAndAgainAfterHalfATimeout() {
         Scene scene = Scene.of(2);
         scene.submit("operation");
-        assertTrue(said(scene.waitUntil(100)).contains("Forward >0"), "an idle leader has skipped it");
-        assertFalse(said(scene.waitUntil(500)).contains("Forward >0"));
-        assertTrue(said(scene.waitUntil(501)).contains("Forward >0"));
+        assertTrue(said(scene.waitUntil(100)).contains("Forward >0"));
+        assertFalse(said(scene.waitUntil(562)).contains("Forward >0"));
+        assertTrue(said(scene.waitUntil(563)).contains("Forward >0"));
         assertFalse(said(scene.waitUntil(601)).contains("Forward >0"));
         Scene leader = Scene.of(0);
         leader.submit("operation");

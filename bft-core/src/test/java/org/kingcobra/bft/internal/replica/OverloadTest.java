@@ -63,7 +63,7 @@ class OverloadTest {
                     bench.seat(seat).node().order().orElseThrow().replacedLeaders(),
                     "of replica " + seat + ", " + outcomes);
         }
-        assertTrue(outcomes.getOrDefault(Outcome.BUSY, 0) > 4 * wanted / 2, "said at once: " + outcomes);
+        assertTrue(outcomes.containsKey(Outcome.BUSY), "the pool was never full: " + outcomes);
         assertTrue(
                 bench.seat(0).sequence() > ROUNDS / 6,
                 "at full speed: " + bench.seat(0).sequence());

@@ -23,7 +23,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 /** What a replica keeps about leaders, about waiting envelopes and about who sits where. */
-class RegenciesAndPoolTest {
+class RegenciesTest {
     private static final Certificate DECISION = certificate(SignedKind.ACCEPT, 0, 1, ONE);
     private static final Certificate LOCK = certificate(SignedKind.WRITE, 0, 1, ONE);
 
@@ -120,7 +120,7 @@ class RegenciesAndPoolTest {
         assertEquals(1_050, timeout.startByMicros());
         assertEquals(1_070, timeout.suspectAtMicros(70));
         assertEquals(1_050, timeout.suspectAtMicros(20));
-        assertEquals(570, timeout.forwardAtMicros(70));
+
         timeout.recover(OptionalLong.empty(), 60);
         assertEquals(1_050, timeout.startByMicros());
         for (int i = 0; i < 20; i++) {
@@ -160,84 +160,6 @@ class RegenciesAndPoolTest {
         assertEquals(2_050, timeout.startByMicros());
         timeout.recover(OptionalLong.of(14_000), 50 + 16_000);
         assertEquals(16_050 + 1_000, timeout.startByMicros());
-    }
-
-    private static PendingPool pool(String... envelopes) {
-        PendingPool pool = new PendingPool(SETTINGS, 0, 4);
-        for (int i = 0; i < envelopes.length; i++) {
-            ByteString envelope = ByteString.copyFromUtf8(envelopes[i]);
-            pool.add(new PendingPool.Origin(Scene.KEYS.get(0).id(), 0), envelope, Digest.of(envelope), 10 + i);
-        }
-        return pool;
-    }
-
-    private static List<String> words(List<ByteString> envelopes) {
-        return envelopes.stream().map(ByteString::toStringUtf8).toList();
-    }
-
-    @Test
-    void waitingEnvelopesAreTakenOldestFirstOnceARegency() {
-        Scene.Trust all = new Scene.Trust();
-        PendingPool pool = pool("a", "b", "a", "c", "d");
-        assertEquals(4, pool.size());
-        assertEquals(OptionalLong.of(10), pool.awaited.oldestMicros());
-        assertEquals(List.of("a", "b", "c"), words(pool.take(all).envelopes()));
-        assertEquals(List.of("d"), words(pool.take(all).envelopes()));
-        assertEquals(List.of(), words(pool.take(all).envelopes()));
-        pool.startOver();
-        assertEquals(List.of("a", "b", "c"), words(pool.take(all).envelopes()));
-        assertEquals(0, pool().size());
-        assertEquals(OptionalLong.empty(), pool().awaited.oldestMicros());
-    }
-
-    @Test
-    void moreThanMayWaitIsDropped() {
-        assertEquals(5, pool("a", "b", "c", "d", "e", "f").size());
-    }
-
-    @Test
-    void aBatchIsAsLargeAsAllowedUnlessItHoldsOne() {
-        Scene.Trust all = new Scene.Trust();
-        String large = "x".repeat(101);
-        assertEquals(List.of(large), words(pool(large, "b").take(all).envelopes()));
-        assertEquals(List.of("b"), words(pool("b", large).take(all).envelopes()));
-        String half = "y".repeat(50);
-        assertEquals(2, pool(half, "z".repeat(50)).take(all).envelopes().size());
-        assertEquals(1, pool(half, "z".repeat(51)).take(all).envelopes().size());
-    }
-
-    @Test
-    void whatTheLeaderMayLackIsForwardedOnceARegency() {
-        PendingPool pool = pool("a", "b");
-        assertEquals(OptionalLong.of(10), pool.awaited.nextLateMicros());
-        assertEquals(List.of("a"), words(pool.awaited.takeLate(since -> since <= 10)));
-        assertEquals(OptionalLong.of(11), pool.awaited.nextLateMicros());
-        assertEquals(List.of("b"), words(pool.awaited.takeLate(since -> true)));
-        assertEquals(OptionalLong.empty(), pool.awaited.nextLateMicros());
-        pool.startOver();
-        assertEquals(List.of("a", "b"), words(pool.awaited.takeLate(since -> true)));
-    }
-
-    @Test
-    void whatWasExecutedOrIsSpentWaitsNoLonger() {
-        Scene.Trust all = new Scene.Trust();
-        PendingPool pool = pool("spent 1", "spent 2", "a", "spent 3", "b");
-        pool.remove(Scene.batch("b"), List.of(), all);
-        assertEquals(List.of("a", "spent 3"), words(pool.awaited.takeLate(since -> true)));
-        pool.remove(Scene.batch("a"), List.of(), all);
-        assertEquals(0, pool.size());
-    }
-
-    @Test
-    void aLeaderProposesNothingThatDoesNotWait() {
-        PendingPool pool = pool("a");
-        Validation invents = new Scene.Trust() {
-            @Override
-            public Batch proposable(Batch envelopes) {
-                return Scene.TWO;
-            }
-        };
-        isABug(() -> pool.take(invents));
     }
 
     @Test

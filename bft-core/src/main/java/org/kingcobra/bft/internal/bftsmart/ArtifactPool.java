@@ -26,7 +26,7 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
  * <p>An id stays known for {@link Limits#duplicateMillis} after its request was ordered, for the copies of it that are still
  * under way; a later retry is ordered again, and whoever executes answers it from memory.
  */
-final class RequestPool extends ClientsManager {
+final class ArtifactPool extends ClientsManager {
     private static final int ORDERED_IDS_MAX = 1 << 14;
 
     /** What a request takes in memory beside its envelope, which it holds twice: as it is, and as it goes over a link. */
@@ -56,7 +56,7 @@ final class RequestPool extends ClientsManager {
     private int proposed;
     private int decisions;
 
-    RequestPool(Surroundings surroundings, Limits limits, Predicate<byte[]> admits) {
+    ArtifactPool(Surroundings surroundings, Limits limits, Predicate<byte[]> admits) {
         super(null, null, bytes -> true); // what would use them is overridden, all of it
         this.surroundings = surroundings;
         this.limits = limits;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 
-class RequestPoolTest {
+class ArtifactPoolTest {
     private static final long DUPLICATE_MILLIS = 100;
     private static final long ROOM_FOR_TWO = 1_100;
 
@@ -21,9 +21,9 @@ class RequestPoolTest {
     private final AtomicInteger lastDecided = new AtomicInteger(-1);
     private final AtomicInteger proposerWoken = new AtomicInteger();
     private final AtomicInteger checks = new AtomicInteger();
-    private final RequestPool pool = new RequestPool(
-            new RequestPool.Surroundings(lastDecided::get, proposerWoken::incrementAndGet, clock::get),
-            new RequestPool.Limits(ROOM_FOR_TWO, 10, 1_000, DUPLICATE_MILLIS),
+    private final ArtifactPool pool = new ArtifactPool(
+            new ArtifactPool.Surroundings(lastDecided::get, proposerWoken::incrementAndGet, clock::get),
+            new ArtifactPool.Limits(ROOM_FOR_TWO, 10, 1_000, DUPLICATE_MILLIS),
             envelope -> {
                 checks.incrementAndGet();
                 return true;

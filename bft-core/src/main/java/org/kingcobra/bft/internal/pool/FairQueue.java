@@ -1,0 +1,139 @@
+package org.kingcobra.bft.internal.pool;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import org.kingcobra.bft.internal.pool.RequestPool.Pending;
+import org.kingcobra.bft.model.ClientId;
+
+/**
+ * One FIFO for each key, of the envelopes that are not proposed. Keys are served by self-clocked fair queueing (Golestani,
+ * INFOCOM 1994), and the longest queue makes room (McKenney, INFOCOM 1990). Each call takes logarithmic time.
+ */
+final class FairQueue {
+    private static final class Fifo {
+        final TreeMap<Long, Pending> byArrival = new TreeMap<>();
+        long bytes;
+
+        /** The virtual time at which its first envelope would be served, in steps. */
+        long finish;
+
+        Pending first() {
+            return byArrival.firstEntry().getValue();
+        }
+    }
+
+    private final Map<ClientId, Fifo> byClient = new LinkedHashMap<>();
+    private final TreeSet<Fifo> byTurn = new TreeSet<>(
+            Comparator.<Fifo>comparingLong(fifo -> fifo.finish).thenComparingLong(fifo -> fifo.byArrival.firstKey()));
+
+    /** Clients before replicas, then the longest, then the newest. */
+    private final TreeSet<Fifo> byLength = new TreeSet<>(
+            Comparator.<Fifo, Boolean>comparing(fifo -> fifo.first().request.isReplica())
+                    .thenComparingLong(fifo -> -fifo.bytes)
+                    .thenComparingLong(fifo -> -fifo.byArrival.lastKey()));
+
+    private final ToLongFunction<Pending> cost;
+    private long virtualTime;
+    private int size;
+
+    /** @param cost the expected cost of an envelope, in steps */
+    FairQueue(ToLongFunction<Pending> cost) {
+        this.cost = cost;
+    }
+
+    int size() {
+        return size;
+    }
+
+    int size(ClientId client) {
+        Fifo fifo = byClient.get(client);
+        return fifo == null ? 0 : fifo.byArrival.size();
+    }
+
+    void add(Pending envelope) {
+        add(envelope, virtualTime + cost.applyAsLong(envelope), 0);
+    }
+
+    /** Adds an envelope again that a batch had no room for. It keeps its turn, and its key gets back what it has paid. */
+    void add(Pending envelope, long turn, long paidSteps) {
+        Fifo fifo = byClient.computeIfAbsent(envelope.request.client(), unused -> new Fifo());
+        change(fifo, () -> {
+            fifo.finish = fifo.byArrival.isEmpty() ? turn : fifo.finish - paidSteps;
+            fifo.byArrival.put(envelope.arrival, envelope);
+            fifo.bytes += envelope.bytes;
+            size++;
+        });
+    }
+
+    /** Does nothing if the envelope is not here. */
+    void remove(Pending envelope) {
+        Fifo fifo = byClient.get(envelope.request.client());
+        if (fifo != null && fifo.byArrival.containsKey(envelope.arrival)) {
+            change(fifo, () -> {
+                fifo.byArrival.remove(envelope.arrival);
+                fifo.bytes -= envelope.bytes;
+                size--;
+            });
+            byClient.remove(envelope.request.client(), fifo.byArrival.isEmpty() ? fifo : null);
+        }
+    }
+
+    /** The envelope whose turn it is. */
+    Optional<Pending> peek() {
+        return byTurn.isEmpty() ? Optional.empty() : Optional.of(byTurn.first().first());
+    }
+
+    /** Removes the envelope that {@link #peek} names, and returns the virtual time of its turn. */
+    long serve() {
+        Fifo fifo = byTurn.first();
+        long finish = fifo.finish;
+        virtualTime = Math.max(virtualTime, finish);
+        remove(fifo.first());
+        if (!fifo.byArrival.isEmpty()) {
+            change(fifo, () -> fifo.finish += cost.applyAsLong(fifo.first()));
+        }
+        return finish;
+    }
+
+    /** Delays the next turn of a key by work that its last turn did not pay for. */
+    void charge(ClientId client, long steps) {
+        Fifo fifo = byClient.get(client);
+        if (fifo != null) {
+            change(fifo, () -> fifo.finish += steps);
+        }
+    }
+
+    /** Lets unexpected work pass as time, shared by all keys. Otherwise new keys without end would starve an expensive one. */
+    void advance(long steps, int proposedEnvelopes) {
+        virtualTime += steps / (1 + byClient.size() + proposedEnvelopes);
+    }
+
+    long virtualTime() {
+        return virtualTime;
+    }
+
+    /** The newest envelope of the longest queue, unless that is the one to be kept. */
+    Optional<Pending> newestOfLongest(Pending kept) {
+        return byLength.stream()
+                .map(fifo -> fifo.byArrival.lastEntry().getValue())
+                .filter(newest -> newest != kept)
+                .findFirst();
+    }
+
+    private void change(Fifo fifo, Runnable change) {
+        if (!fifo.byArrival.isEmpty()) {
+            byTurn.remove(fifo);
+            byLength.remove(fifo);
+        }
+        change.run();
+        if (!fifo.byArrival.isEmpty()) {
+            byTurn.add(fifo);
+            byLength.add(fifo);
+        }
+    }
+}

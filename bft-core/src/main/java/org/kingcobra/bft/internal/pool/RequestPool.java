@@ -1,0 +1,329 @@
+package org.kingcobra.bft.internal.pool;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The valid envelopes that wait at one replica (rules 7 and 9). A leader serves the keys fairly and the peers in turn. A
+ * follower times only its oldest envelope, as in Castro and Liskov, TOCS 2002, section 4.5. One thread at a time.
+ */
+public final class RequestPool {
+    /** @param isReplica whether a replica has signed it. Such envelopes are dropped last */
+    public record Request(ByteString envelope, Digest digest, ClientId client, boolean isReplica) {}
+
+    static final class Pending {
+        final Request request;
+        final long arrival;
+        final long arrivedMicros;
+
+        /** The room that it takes. */
+        final long bytes;
+
+        Pending(Request request, long arrival, long arrivedMicros, long bytes) {
+            this.request = request;
+            this.arrival = arrival;
+            this.arrivedMicros = arrivedMicros;
+            this.bytes = bytes;
+        }
+    }
+
+    /**
+     * @param isFirst whether it begins its batch, so that it finds room
+     * @param turn its virtual time in the fair queue
+     */
+    private record Proposed(long sequence, boolean isFirst, long costSteps, long turn) {}
+
+    /** The pool has this much room for each envelope that it may hold, and at least four full batches. */
+    public static final int ENVELOPE_BYTES = 4 << 10;
+
+    /** The cost of a signature and an answer. Two bytes cost one more step. */
+    private static final long ENVELOPE_STEPS = 2_048;
+
+    private static final int EXPENSIVE_KEYS_MAX = 4_096;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final int envelopesMax;
+    private final long unitBytes;
+    private final int batchEnvelopesMax;
+    private final int batchBytesMax;
+
+    /** Oldest first. */
+    private final Map<Digest, Pending> pending = new LinkedHashMap<>();
+
+    private final FairQueue queue = new FairQueue(waiting -> costSteps(waiting.request));
+    private final Map<Digest, Proposed> proposed = new LinkedHashMap<>();
+
+    /** The envelope that each peer has forwarded last. It is outside the limits. */
+    private final TreeMap<Integer, Request> slots = new TreeMap<>();
+
+    /** The steps that a key's next envelope is expected to take. Cheap keys are left out. */
+    private final Map<ClientId, Long> expectedSteps = new LinkedHashMap<>();
+
+    private long bytes;
+    private long arrivals;
+    private long proposedSteps;
+    private int lastPeer = -1;
+
+    // The timer of the oldest envelope.
+    private long watched = -1;
+    private long watchedMicros;
+    private long progressMicros;
+    private long forwardedMicros = NEVER;
+
+    public RequestPool(int envelopesMax, int batchEnvelopesMax, int batchBytesMax) {
+        this.envelopesMax = envelopesMax;
+        this.unitBytes = Math.max(ENVELOPE_BYTES, 4L * batchBytesMax / envelopesMax);
+        this.batchEnvelopesMax = batchEnvelopesMax;
+        this.batchBytesMax = batchBytesMax;
+    }
+
+    /** Keeps a client's new envelope. Returns those that were dropped to make room, which may include this one. */
+    public List<Request> add(Request request, long nowMicros) {
+        Pending added = new Pending(
+                request,
+                arrivals++,
+                nowMicros,
+                Math.max(unitBytes, request.envelope().size()));
+        pending.put(request.digest(), added);
+        bytes += added.bytes;
+        if (!proposed.containsKey(request.digest())) {
+            queue.add(added);
+        }
+        List<Request> dropped = new ArrayList<>();
+        while (bytes > envelopesMax * unitBytes && pending.size() > 1) {
+            Request newest = queue.newestOfLongest(first().orElseThrow()).orElse(added).request;
+            dropped.add(newest);
+            drop(newest.digest());
+        }
+        watch(nowMicros);
+        return dropped;
+    }
+
+    /** Keeps a peer's envelope in that peer's slot, in place of the last one. */
+    public void forward(int peer, Request request) {
+        slots.put(peer, request);
+    }
+
+    private void emptySlots(Digest envelope) {
+        slots.values().removeIf(forwarded -> forwarded.digest().equals(envelope));
+    }
+
+    /** Forgets an envelope that is finished, spent or refused. */
+    public void remove(Digest envelope, long nowMicros) {
+        emptySlots(envelope);
+        drop(envelope);
+        watch(nowMicros);
+    }
+
+    private void drop(Digest envelope) {
+        Pending gone = pending.remove(envelope);
+        if (gone != null) {
+            bytes -= gone.bytes;
+            queue.remove(gone);
+        }
+    }
+
+    /**
+     * The leader's next batch. Its first place goes to each peer's slot and to the fair queue in turn. It ends where the
+     * expected work of all unexecuted proposals would exceed that of one batch.
+     */
+    public List<Request> take(long sequence) {
+        List<Request> batch = new ArrayList<>();
+        Optional<Map.Entry<Integer, Request>> slot =
+                slotAfter(lastPeer).or(() -> queue.size() == 0 ? slotAfter(-1) : Optional.empty());
+        if (slot.isPresent()) {
+            Request forwarded = slot.get().getValue();
+            if (!fits(forwarded)) {
+                return batch;
+            }
+            release(forwarded.digest(), /* keepsTurn= */ true);
+            Optional.ofNullable(pending.get(forwarded.digest())).ifPresent(queue::remove);
+            queue.charge(forwarded.client(), costSteps(forwarded));
+            propose(batch, forwarded, sequence, queue.virtualTime());
+        }
+        long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
+        while (batch.size() < batchEnvelopesMax && queue.size() > 0) {
+            Request next = queue.peek().orElseThrow().request;
+            batchBytes += next.envelope().size();
+            if (!fits(next) || (batchBytes > batchBytesMax && !batch.isEmpty())) {
+                break;
+            }
+            propose(batch, next, sequence, queue.serve());
+        }
+        lastPeer = batch.isEmpty() ? lastPeer : slot.map(Map.Entry::getKey).orElse(-1);
+        return batch;
+    }
+
+    /** An envelope that is proposed behind others may find no room. So its slot still has a turn. */
+    private Optional<Map.Entry<Integer, Request>> slotAfter(int peer) {
+        return slots.tailMap(peer, false).entrySet().stream()
+                .filter(slot -> Optional.ofNullable(proposed.get(slot.getValue().digest()))
+                        .filter(Proposed::isFirst)
+                        .isEmpty())
+                .findFirst();
+    }
+
+    private boolean fits(Request request) {
+        return proposed.isEmpty() || proposedSteps + costSteps(request) <= EnvelopeWork.BATCH_STEPS_MAX;
+    }
+
+    private long costSteps(Request request) {
+        return ENVELOPE_STEPS + request.envelope().size() / 2 + expectedSteps.getOrDefault(request.client(), 0L);
+    }
+
+    private void propose(List<Request> batch, Request request, long sequence, long turn) {
+        long costSteps = costSteps(request);
+        proposed.put(request.digest(), new Proposed(sequence, batch.isEmpty(), costSteps, turn));
+        proposedSteps += costSteps;
+        batch.add(request);
+    }
+
+    /** Lets an envelope of {@link #take} wait again, behind the others. */
+    public void putBack(Digest envelope) {
+        emptySlots(envelope);
+
+        release(envelope, /* keepsTurn= */ false);
+    }
+
+    private void release(Digest envelope, boolean keepsTurn) {
+        Proposed was = proposed.remove(envelope);
+        Pending waiting = pending.get(envelope);
+        proposedSteps -= was == null ? 0 : was.costSteps();
+        if (was != null && waiting != null && keepsTurn) {
+            queue.add(waiting, was.turn(), was.costSteps());
+        } else if (was != null && waiting != null) {
+            queue.add(waiting);
+        }
+    }
+
+    /** On an executed batch: forget its envelopes, except the unfinished ones, and learn what their keys cost. */
+    public void executed(long sequence, List<Digest> batch, List<EnvelopeWork> work, long nowMicros) {
+        Map<Digest, EnvelopeWork> unfinished = new LinkedHashMap<>();
+        work.stream().filter(done -> !done.isFinished()).forEach(done -> unfinished.put(done.envelope(), done));
+        batch.stream().filter(envelope -> !unfinished.containsKey(envelope)).forEach(done -> remove(done, nowMicros));
+        for (EnvelopeWork done : work) {
+            Proposed was = proposed.get(done.envelope());
+            expect(done);
+            if (was != null && was.sequence() == sequence) {
+                long unpaidSteps = Math.max(0, done.steps() - was.costSteps());
+                release(done.envelope(), /* keepsTurn= */ !done.hasProgressed());
+                queue.charge(done.client(), unpaidSteps);
+                queue.advance(unpaidSteps, proposed.size());
+            }
+            if (done.hasProgressed() && !done.isFinished()) {
+                emptySlots(done.envelope());
+                oldest().filter(oldest -> oldest.digest().equals(done.envelope()))
+                        .ifPresent(oldest -> restartTimer(nowMicros));
+            }
+        }
+        releaseUpTo(sequence);
+    }
+
+    private void expect(EnvelopeWork done) {
+        long before = expectedSteps.getOrDefault(done.client(), 0L);
+        long steps = Math.max(done.steps(), done.hasProgressed() ? before / 2 : before);
+        expectedSteps.remove(done.client());
+        if (steps > ENVELOPE_STEPS && expectedSteps.size() == EXPENSIVE_KEYS_MAX) {
+            expectedSteps.remove(expectedSteps.keySet().iterator().next());
+        }
+        if (steps > ENVELOPE_STEPS) {
+            expectedSteps.put(done.client(), steps);
+        }
+    }
+
+    private void releaseUpTo(long sequence) {
+        Stream<Map.Entry<Digest, Proposed>> over =
+                proposed.entrySet().stream().takeWhile(entry -> entry.getValue().sequence() <= sequence);
+        over.map(Map.Entry::getKey).toList().forEach(envelope -> release(envelope, /* keepsTurn= */ true));
+    }
+
+    /** On a new regency or state: all envelopes may be proposed again, and the leader may lack them. */
+    public void startOver() {
+        releaseUpTo(NEVER);
+        forwardedMicros = NEVER;
+    }
+
+    private Optional<Pending> first() {
+        return pending.isEmpty()
+                ? Optional.empty()
+                : Optional.of(pending.values().iterator().next());
+    }
+
+    private void watch(long nowMicros) {
+        first().filter(oldest -> oldest.arrival != watched).ifPresent(oldest -> {
+            watched = oldest.arrival;
+            restartTimer(nowMicros);
+            progressMicros = oldest.arrivedMicros;
+        });
+    }
+
+    /** Treats the oldest envelope as if it had arrived now. */
+    public void restartTimer(long nowMicros) {
+        watchedMicros = nowMicros;
+        progressMicros = nowMicros;
+        forwardedMicros = NEVER;
+    }
+
+    public Optional<Request> oldest() {
+        return first().map(oldest -> oldest.request);
+    }
+
+    /** When the oldest envelope became the oldest, or last made progress. Empty for an empty pool. */
+    public OptionalLong waitingSinceMicros() {
+        return pending.isEmpty() ? OptionalLong.empty() : OptionalLong.of(watchedMicros);
+    }
+
+    /** The oldest envelope is forwarded after a 16th of the timeout without progress, and again after each half of it. */
+    public long forwardAtMicros(long timeoutMicros) {
+        long dueMicros = forwardedMicros == NEVER
+                ? progressMicros + timeoutMicros / 16
+                : forwardedMicros + (timeoutMicros + 1) / 2;
+        return pending.isEmpty() ? NEVER : dueMicros;
+    }
+
+    public void forwarded(long nowMicros) {
+        forwardedMicros = nowMicros;
+    }
+
+    public Optional<Request> find(Digest envelope) {
+        return Optional.ofNullable(pending.get(envelope)).map(waiting -> waiting.request);
+    }
+
+    /** As {@link #find}, and also in the peers' slots. */
+    public Optional<Request> findAnywhere(Digest envelope) {
+        return find(envelope)
+                .or(() -> slots.values().stream()
+                        .filter(forwarded -> forwarded.digest().equals(envelope))
+                        .findFirst());
+    }
+
+    /** When a pending envelope arrived. */
+    public long arrivedMicros(Digest envelope) {
+        return Optional.ofNullable(pending.get(envelope)).orElseThrow().arrivedMicros;
+    }
+
+    /** The envelopes from clients, proposed or not. */
+    public int size() {
+        return pending.size();
+    }
+
+    /** A key's envelopes that are not proposed. */
+    public int waiting(ClientId client) {
+        return queue.size(client);
+    }
+
+    /** Whether this many envelopes are not proposed, or enough for a full batch. A forwarded one never waits for others. */
+    public boolean fillsBatchOf(int envelopes) {
+        return queue.size() >= Math.min(envelopes, batchEnvelopesMax)
+                || slotAfter(-1).isPresent();
+    }
+}
