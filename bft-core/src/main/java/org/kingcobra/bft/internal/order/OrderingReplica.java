@@ -79,7 +79,6 @@ public final class OrderingReplica {
         term.onRegency();
         detector.onRegency();
 
-
         early.take().forEach(eventHandlers::received);
         if (wasSynced) {
             fetching.onRegencyStarted();
@@ -144,7 +143,7 @@ public final class OrderingReplica {
     private void executed(Event.Executed done) {
         term.onExecuted(state.waitingSinceMicros());
         state.instances.execute(done.sequence());
-                detector.onExecuted();
+        detector.onExecuted();
 
         state.instances
                 .find(done.sequence())

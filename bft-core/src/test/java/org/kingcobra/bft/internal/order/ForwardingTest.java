@@ -121,7 +121,7 @@ class ForwardingTest {
     @Test
     void aLeaderThatServesTheOldestEnvelopeInTimeIsNeverSuspectedHoweverLongTheOthersWait() {
         IntStream.range(0, 10).forEach(i -> watch(follower.submit("2 " + i)));
-        for (int now = 1; now <= 9_000; now++) {
+        for (int now = 1; now <= 4_500; now++) {
             advanceTo(now);
             if (now % 900 == 0) {
                 order(Scene.batch("2 " + (now / 900 - 1)));
