@@ -67,7 +67,7 @@ public final class Admitting {
         }
         List<Request> dropped = pool.add(request, state.nowMicros);
         List<ByteString> displaced = dropped.stream()
-                .filter(other -> other != request)
+                .filter(other -> !other.digest().equals(digest))
                 .map(Request::envelope)
                 .toList();
         return displaced.size() == dropped.size()

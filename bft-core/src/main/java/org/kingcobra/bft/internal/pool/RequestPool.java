@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Digest;
  * follower times only its oldest envelope, as in Castro and Liskov, TOCS 2002, section 4.5. One thread at a time.
  */
 public final class RequestPool {
-    /** @param isReplica whether a replica has signed it. Such envelopes are dropped last */
+    /** A valid envelope with its signer. Those that a replica has signed are dropped last. */
     public record Request(ByteString envelope, Digest digest, ClientId client, boolean isReplica) {}
 
     static final class Pending {
