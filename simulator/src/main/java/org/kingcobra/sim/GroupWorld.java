@@ -16,6 +16,7 @@ import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Read;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Check.Told;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.kernel.RandomStream;
 
@@ -43,8 +44,9 @@ final class GroupWorld {
         return chain.newest();
     }
 
-    void learn(ByteString links) {
+    void learn(int node, ByteString links) {
         chain = chain.extendedBy(links, group.parties().keys());
+        group.machines().verifyLearnt(node, chain);
     }
 
     long nowMicros() {
@@ -103,6 +105,10 @@ final class GroupWorld {
     void read(Read event) {
         group.reach(Mark.READ_FAST);
         log.read(event);
+    }
+
+    void believedTooEarly(int node, String why) {
+        group.violate(new Violation("I7", nowMicros(), node, 0, "it believes a fast read, but " + why));
     }
 
     /** A fast read came to nothing and is ordered. */

@@ -28,6 +28,10 @@ public enum Mark {
     READ_IN_ORDER,
     RESTARTED_FROM_DISK,
     RESTARTED_WITHOUT_DISK,
+    /** The peers of a replica with an empty folder have confirmed its token. */
+    FIRST_BOOT_CONFIRMED,
+    /** Such a replica has learnt from its peers that it may have voted before. */
+    LATER_BOOT_RECOGNISED,
     /** A replica restarted with a newer format version. */
     UPGRADED,
     /** A service switched to a new version, which all voters may have announced. */

@@ -60,6 +60,7 @@ final class ReplyRoute {
         ClientId link = new ClientId(Digest.hasher().add(from).digest().bytes());
         return new PendingReads.ReadRequest(link, read.minimum(), read.operation(), answer -> {
             if (!group.replica(seat).isCrashed()) {
+                group.replica(seat).answersRead(answer.mark());
                 group.send(seat, from, new SimMessage.ReadAnswer(read.number(), answer));
             }
         });

@@ -10,6 +10,8 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
@@ -288,6 +290,14 @@ final class RunChecks implements Observer {
         @Override
         public List<Integer> skipped(long membership) {
             return group.parties().skipped(membership);
+        }
+
+        @Override
+        public Optional<Recovered> log(int seat) {
+            return group.deployment().forgets()
+                    ? Optional.empty()
+                    : Optional.of(ReplicaLog.inspect(
+                            group.disk(seat), group.replica(seat).logOwner()));
         }
 
         @Override

@@ -44,6 +44,7 @@ public record Scenario(
     private static final String TERM = "+term";
     private static final String INSTANCES = "+instances";
     private static final String ED25519 = "ED25519";
+    private static final String EMPTY = "EMPTY";
     private static final String SPARE = "spare";
     private static final String STANDBYS = "standbys";
     private static final int PART_COUNT = 9;
@@ -149,6 +150,9 @@ public record Scenario(
         if (deployment.standbys() > 0) {
             words.add(STANDBYS + deployment.standbys());
         }
+        if (deployment.hasEmptyFolders()) {
+            words.add(EMPTY);
+        }
         if (deployment.signsForReal()) {
             words.add(ED25519);
         }
@@ -245,6 +249,8 @@ public record Scenario(
                 deployment = deployment.withSpareSeats(number(word.substring(SPARE.length()), "spare seats"));
             } else if (word.startsWith(STANDBYS)) {
                 deployment = deployment.withStandbys(number(word.substring(STANDBYS.length()), "standbys"));
+            } else if (word.equals(EMPTY)) {
+                deployment = deployment.withEmptyFolders();
             } else if (word.startsWith(CLOCK)) {
                 deployment = deployment.withClockMicros(
                         longNumber(word.substring(CLOCK.length()), "how often clocks are told"));
@@ -264,7 +270,8 @@ public record Scenario(
             }
         }
         throw new IllegalArgumentException(
-                "expected DURABLE, ASYNC, MEMORY, ED25519, FORMAT1, UPGRADE or clock and a number, got '" + word + "'");
+                "expected DURABLE, ASYNC, MEMORY, ED25519, EMPTY, FORMAT1, UPGRADE or clock and a number, got '" + word
+                        + "'");
     }
 
     private static OrderSettings settings(String text) {
@@ -350,6 +357,8 @@ public record Scenario(
      * @param signsForReal with the signatures of production, which take a hundred times as long as simulated ones
      * @param spareSeats how many of the last seats are not in the genesis. An authority adds them, and removes as many
      * @param standbys how many of the last seats are standbys of the genesis
+     * @param hasEmptyFolders whether the replicas begin as on the network, and ask each other whether a boot is the first. It
+     *     has no effect in a group with spare seats or standbys
      */
     public record Deployment(
             Durability durability,
@@ -357,9 +366,11 @@ public record Scenario(
             boolean signsForReal,
             Formats formats,
             int spareSeats,
-            int standbys) {
+            int standbys,
+            boolean hasEmptyFolders) {
         /** As it takes the least to imagine: nothing is forgotten and nobody tells a clock. */
-        public static final Deployment PLAIN = new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0, 0);
+        public static final Deployment PLAIN =
+                new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0, 0, false);
 
         private static final long CLOCK_LEAST_MICROS = 1_000;
 
@@ -372,23 +383,31 @@ public record Scenario(
         }
 
         public Deployment with(Durability other) {
-            return new Deployment(other, clockMicros, signsForReal, formats, spareSeats, standbys);
+            return new Deployment(other, clockMicros, signsForReal, formats, spareSeats, standbys, hasEmptyFolders);
         }
 
         public Deployment withClockMicros(long other) {
-            return new Deployment(durability, other, signsForReal, formats, spareSeats, standbys);
+            return new Deployment(durability, other, signsForReal, formats, spareSeats, standbys, hasEmptyFolders);
         }
 
         public Deployment with(Formats other) {
-            return new Deployment(durability, clockMicros, signsForReal, other, spareSeats, standbys);
+            return new Deployment(durability, clockMicros, signsForReal, other, spareSeats, standbys, hasEmptyFolders);
         }
 
         public Deployment withSpareSeats(int other) {
-            return new Deployment(durability, clockMicros, signsForReal, formats, other, standbys);
+            return new Deployment(durability, clockMicros, signsForReal, formats, other, standbys, hasEmptyFolders);
         }
 
         public Deployment withStandbys(int other) {
-            return new Deployment(durability, clockMicros, signsForReal, formats, spareSeats, other);
+            return new Deployment(durability, clockMicros, signsForReal, formats, spareSeats, other, hasEmptyFolders);
+        }
+
+        public Deployment withEmptyFolders() {
+            return new Deployment(durability, clockMicros, signsForReal, formats, spareSeats, standbys, true);
+        }
+
+        boolean pollsBoots() {
+            return hasEmptyFolders && !reconfigures();
         }
 
         /** Whether the group's members may change. */
@@ -397,7 +416,7 @@ public record Scenario(
         }
 
         public Deployment signingForReal() {
-            return new Deployment(durability, clockMicros, true, formats, spareSeats, standbys);
+            return new Deployment(durability, clockMicros, true, formats, spareSeats, standbys, hasEmptyFolders);
         }
 
         /** Whether a crash costs a replica its votes. */

@@ -94,6 +94,7 @@ final class SimClient {
     private final SimMischief mischief;
 
     private final SimEvents events;
+    private final ReadAnswers readAnswers = new ReadAnswers();
     /** In the order in which they were asked, which is that in which the actor hears the answers. */
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
 
@@ -252,6 +253,7 @@ final class SimClient {
                 : role.actor().question();
         if (question.isPresent()) {
             reading = Optional.of(new OpenRead(question.get(), world.nowMicros()));
+            readAnswers.forget();
             turns.pick(cores).read(question.get(), READER, world.nowMicros());
             perform();
             start();
@@ -336,8 +338,10 @@ final class SimClient {
         } else if (effect instanceof ClientEffect.Resend<Caller> resend && !mischief.hasVanished()) {
             world.send(node(), resend.replica(), new SimMessage.Request(resend.envelope()));
         } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
+            readAnswers.asked(read.number());
             world.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
         } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
+            readAnswers.objection(configuration().size()).ifPresent(why -> world.believedTooEarly(node(), why));
             endRead(read.reply());
             start();
             endIfDone();
@@ -366,10 +370,11 @@ final class SimClient {
         boolean isReplica = configuration().votes(from);
         if (message instanceof SimMessage.Transfer transfer
                 && transfer.message() instanceof TransferMessage.FoundLinks links) {
-            world.learn(links.page());
+            world.learn(node(), links.page());
             cores.forEach(core -> core.flush(world.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
+            readAnswers.received(from, answer.number(), answer.answer());
             Notice notice = new Notice.ReadReply(answer.number(), answer.answer());
             cores.forEach(core -> core.receive(from, notice, world.nowMicros()));
             perform();

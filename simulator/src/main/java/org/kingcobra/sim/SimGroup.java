@@ -46,6 +46,7 @@ final class SimGroup {
     private final Session session;
     private final Parties parties;
     private final SimMachines machines;
+    private final Optional<SimBoots> boots;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<SimClock> clocks = new ArrayList<>();
     private final List<RandomStream> chances = new ArrayList<>();
@@ -65,6 +66,8 @@ final class SimGroup {
         machines = new SimMachines(this);
         network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
         network.watch(log::passed);
+        network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
+        boots = shape.deployment().pollsBoots() ? Optional.of(new SimBoots(this)) : Optional.empty();
         session = shape.workload()
                 .begin(parties.setting(queue::nowMicros, shape.deployment().clockMicros()));
         for (int seat = 0; seat < shape.replicas(); seat++) {
@@ -77,10 +80,10 @@ final class SimGroup {
 
     private void addReplica(int seat) {
         clocks.add(new SimClock(queue));
-        disks.add(newDisk("disk " + seat));
+        disks.add(boots.isPresent() ? new SimDisk(queue, random("disk " + seat)) : newDisk("disk " + seat));
         replicas.add(new SimReplica(this, seat, disks.get(seat)));
         chances.add(RandomStream.named(seed, "replica " + seat));
-        network.attach((from, message) -> run(seat, () -> receive(from, seat, message)));
+        network.attach((from, message) -> replicas.get(seat).offer(() -> receive(from, seat, message)));
     }
 
     /** A second replica for a seat, with the same key and a disk of its own. */
@@ -105,9 +108,9 @@ final class SimGroup {
         replicas.get(seat).receive(from, message);
     }
 
-    /** Lets a seat's replica do something, as soon as it does not stand still; an own bug stops it, as it would in production. */
-    private void run(int seat, Runnable action) {
-        clocks.get(seat).run(() -> guard(seat, replicas.get(seat), action));
+    /** Starts a seat's replica with its folder as it is, as soon as the machine does not stand still. */
+    void startReplica(int seat) {
+        clocks.get(seat).run(() -> guard(seat, replicas.get(seat), replicas.get(seat)::start));
     }
 
     /** Lets what sits in a seat do something; an own bug stops it, whatever the caller. */
@@ -157,7 +160,11 @@ final class SimGroup {
 
     void start() {
         for (int seat = 0; seat < shape.replicas(); seat++) {
-            run(seat, replicas.get(seat)::start);
+            if (boots.isPresent()) {
+                boots.get().switchOn(seat);
+            } else {
+                startReplica(seat);
+            }
         }
         clients.start(this);
     }
@@ -239,6 +246,11 @@ final class SimGroup {
         faulty.setByzantine(seat);
     }
 
+    /** The seat counts against f until another incarnation has it for good. */
+    void setAmnesiac(int seat) {
+        faulty.forgets(seat, replicas.get(seat).latestIncarnation());
+    }
+
     void setReplacing(int seat, boolean isSo) {
         faulty.setReplacing(seat, isSo);
     }
@@ -278,12 +290,15 @@ final class SimGroup {
         log.restarts(seat, found);
         found.applyTo(disks.get(seat));
         if (found.forgetsVotes()) {
-            faulty.forgets(seat, replicas.get(seat).latestIncarnation());
+            setAmnesiac(seat);
         }
         if (found.deceives()) {
             faulty.isDeceived(seat);
         }
-        run(seat, replicas.get(seat)::start);
+        if (found == DiskOutcome.LOST_DIRECTORY) {
+            boots.ifPresent(polled -> polled.loseFolder(seat));
+        }
+        boots.ifPresentOrElse(polled -> polled.start(seat), () -> startReplica(seat));
         log.tell(observer -> observer.restarted(nowMicros(), seat, found));
     }
 
@@ -384,6 +399,9 @@ final class SimGroup {
     void send(int from, int to, SimMessage message) {
         if (isReplica(from) && replicas.get(from).isCrashed()) {
             return; // in the middle of what it said
+        }
+        if (isReplica(from)) {
+            replicas.get(from).costs().sent(message);
         }
         log.sent(from, to, message);
         afterSending.accept(from, message);

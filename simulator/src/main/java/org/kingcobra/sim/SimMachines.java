@@ -3,8 +3,10 @@ package org.kingcobra.sim;
 import com.google.common.collect.Sets;
 import java.util.BitSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.sim.check.Violation;
@@ -53,6 +55,25 @@ final class SimMachines {
         if (!group.parties().learn(chain)) {
             group.violate(
                     new Violation("I18", group.nowMicros(), seat, 0, "the genesis does not lead to " + chain.newest()));
+        }
+    }
+
+    /** I18: an honest replica or a client believes only configurations that some replica's state has reached. */
+    void verifyLearnt(int node, ConfigurationChain chain) {
+        Configuration newest = chain.newest();
+        if (newest.number() > 0
+                && !group.isByzantine(node)
+                && !group.parties()
+                        .membership()
+                        .chain()
+                        .numbered(newest.number())
+                        .equals(Optional.of(newest))) {
+            group.violate(new Violation(
+                    "I18",
+                    group.nowMicros(),
+                    node,
+                    0,
+                    "it believes in " + newest + ", which the group has not ordered"));
         }
     }
 

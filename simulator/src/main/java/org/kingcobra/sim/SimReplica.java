@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
@@ -27,8 +28,8 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Check.Judged;
 import org.kingcobra.sim.check.Facts;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.kernel.SimClock;
-import org.kingcobra.sim.kernel.SimClock.BusyPeriods;
 import org.kingcobra.sim.kernel.SimDisk;
 
 /** One replica in a simulation: the one that production runs, on simulated links and time. */
@@ -56,7 +57,13 @@ final class SimReplica {
     private final ReplyRoute replies;
     private Digest latestIncarnation = Digest.ZERO;
     private long runs;
-    private final BusyPeriods inbox;
+    private final SimLoop loop;
+    private CostModel costs;
+    private boolean isTickDue;
+
+    /** The highest sequence for which this run has sent an ACCEPT. */
+    private long highestAccepted;
+
     private long wakeAtMicros = Long.MAX_VALUE;
 
     /** @param disk where its log is */
@@ -67,7 +74,8 @@ final class SimReplica {
         this.group = group;
         this.seat = seat;
         this.clock = group.clock(seat);
-        this.inbox = new BusyPeriods(clock, group.random("inbox " + seat));
+        this.loop = new SimLoop(clock, group.random("inbox " + seat), new Turns());
+        this.costs = new CostModel(loop::charge);
         this.teller = new ClockTeller(group, seat);
         this.replies = new ReplyRoute(group, seat, teller);
         this.validation = new HostValidation(group.parties().envelopes(), () -> node().host());
@@ -78,9 +86,9 @@ final class SimReplica {
         Replica replica = new Replica(
                 Membership.first(
                         ConfigurationChain.of(group.parties().genesis()),
-                        group.parties().keys()),
+                        costs.metered(group.parties().keys())),
                 seat,
-                group.parties().replica(seat));
+                costs.metered(group.parties().replica(seat)));
         List<Mount> mounts = group.mounts(seat);
         return new ReplicaConfig(
                 replica,
@@ -114,6 +122,7 @@ final class SimReplica {
     void crash() {
         node = Optional.empty();
         runs++;
+        loop.reset();
     }
 
     /** Starts with what its disk holds; not at all where that has no room for the first record. */
@@ -121,13 +130,10 @@ final class SimReplica {
         if (!group.machines().isOn(seat)) {
             return;
         }
+        costs = new CostModel(loop::charge);
         ReplicaConfig parts = parts();
-        LogSettings log = new LogSettings(
-                new LogOwner(group.parties().groupId(), seat, group.parties().groupId()).encode(),
-                group.chance(seat),
-                Facts.SEGMENT_BYTES,
-                format.start(),
-                Facts.RING);
+        LogSettings log =
+                new LogSettings(logOwner(), group.chance(seat), Facts.SEGMENT_BYTES, format.start(), Facts.RING);
         Digest nonce = Digest.hasher().add(seat).add(group.chance(seat)).digest();
         Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
         if (start.isPresent()) {
@@ -137,9 +143,9 @@ final class SimReplica {
             group.tell(watcher ->
                     watcher.began(group.nowMicros(), seat, start.get().incarnation()));
             node = Optional.of(new ReplicaNode(parts, new SimReplicaIo(group, this, seat, runs), start.get()));
-            node().start(clock.nowMicros());
-            inbox.forget();
-            settle();
+            isTickDue = false;
+            highestAccepted = 0;
+            happen(ReplicaNode::start);
             tellClockLater(runs);
             IntStream.range(0, group.seats())
                     .filter(other -> other != seat) // A new process has new links.
@@ -147,12 +153,29 @@ final class SimReplica {
         }
     }
 
+    ByteString logOwner() {
+        return new LogOwner(group.parties().groupId(), seat, group.parties().groupId()).encode();
+    }
+
     /** An input from the shell, with the time of the replica's clock. */
     void happen(ObjLongConsumer<ReplicaNode> input) {
-        clock.run(() -> guarded(() -> {
-            node.ifPresent(running -> input.accept(running, clock.nowMicros()));
-            settle();
-        }));
+        offer(() -> input.accept(node(), clock.nowMicros()));
+    }
+
+    /** Queues an input for the replica's thread. It is lost if the replica is down, or crashes first. */
+    void offer(Runnable input) {
+        if (node.isPresent()) {
+            loop.offer(input);
+        }
+    }
+
+    CostModel costs() {
+        return costs;
+    }
+
+    /** The cost so far of the step that it is taking; 0 between steps. */
+    long spentMicros() {
+        return loop.spentMicros();
     }
 
     /** Whether it runs and votes count. */
@@ -229,10 +252,9 @@ final class SimReplica {
         return node.map(ReplicaNode::toString).orElse("replica " + seat + ", crashed");
     }
 
+    /** To be called in an {@linkplain #offer input}. */
     void receive(int from, SimMessage message) {
-        if (node.isEmpty()) {
-            return;
-        }
+        costs.received(message);
         if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
             node().receive(from, ordering.message(), clock.nowMicros());
         } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
@@ -248,23 +270,29 @@ final class SimReplica {
         } else if (message instanceof SimMessage.Read read && !group.isReplica(from)) {
             node().read(replies.answerable(from, read), clock.nowMicros());
         }
-        settle();
     }
 
-    /** Tells the replica that nothing more waits for it; sometimes only after more has come. */
-    private void settle() {
-        long run = runs;
-        if (inbox.isEmpty(() -> guarded(() -> settle(run)))) {
-            settle(run);
-        } else {
+    /** What the replica does in a turn of its thread, beside its inputs. */
+    private final class Turns implements SimLoop.Turn {
+        @Override
+        public void tick() {
+            if (isTickDue) {
+                isTickDue = false;
+                node().tick(clock.nowMicros());
+                node.ifPresent(
+                        running -> group.tell(watcher -> watcher.held(group.nowMicros(), seat, running.holdings())));
+            }
+        }
+
+        @Override
+        public void settle() {
+            node().settle(clock.nowMicros());
             wakeLater();
         }
-    }
 
-    private void settle(long run) {
-        if (run == runs) {
-            node.ifPresent(running -> running.settle(clock.nowMicros()));
-            wakeLater();
+        @Override
+        public void guard(Runnable step) {
+            group.guard(seat, SimReplica.this, step);
         }
     }
 
@@ -277,42 +305,26 @@ final class SimReplica {
         if (wanted < wakeAtMicros || wakeAtMicros <= clock.nowMicros()) {
             wakeAtMicros = wanted;
             long run = runs;
-            clock.after(wanted - clock.nowMicros(), () -> guarded(() -> wake(wanted, run)));
+            clock.after(wanted - clock.nowMicros(), () -> wake(wanted, run));
         }
-    }
-
-    /** By its clock or its disk, where nobody else would catch a bug of its own. */
-    private void guarded(Runnable action) {
-        group.guard(seat, this, action);
     }
 
     private void wake(long wanted, long run) {
         if (wanted == wakeAtMicros && run == runs) {
             wakeAtMicros = Long.MAX_VALUE;
-            node().tick(clock.nowMicros());
-            node.ifPresent(running -> group.tell(watcher -> watcher.held(group.nowMicros(), seat, running.holdings())));
-            settle();
+            isTickDue = true;
+            loop.wake();
         }
     }
 
     private void tellClockLater(long run) {
         if (teller.isOn()) {
-            clock.after(teller.periodMicros(), () -> guarded(() -> tellClock(run)));
-        }
-    }
-
-    private void tellClock(long run) {
-        if (run == runs && node.isPresent()) {
-            teller.tick(node());
-            settle();
-            tellClockLater(run);
-        }
-    }
-
-    private void synced(long position, long run) {
-        if (run == runs && node.isPresent()) {
-            node().synced(position, clock.nowMicros());
-            settle();
+            clock.after(teller.periodMicros(), () -> {
+                if (run == runs) {
+                    offer(() -> teller.tick(node()));
+                    tellClockLater(run);
+                }
+            });
         }
     }
 
@@ -329,13 +341,24 @@ final class SimReplica {
 
     /** A command of its own reaches it like a client's. */
     void submitOwn(ByteString envelope) {
-        clock.after(
-                1,
-                () -> guarded(() -> node.ifPresent(running -> {
-                    group.tell(watcher -> watcher.arrived(seat, envelope));
-                    running.submit(envelope, clock.nowMicros());
-                    settle();
-                })));
+        happen((running, now) -> {
+            group.tell(watcher -> watcher.arrived(seat, envelope));
+            running.submit(envelope, now);
+        });
+    }
+
+    void accepted(long sequence) {
+        highestAccepted = Math.max(highestAccepted, sequence);
+    }
+
+    /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
+    void answersRead(FastRead.ReadMark mark) {
+        costs.read(node().host().readSteps());
+        if (!group.isByzantine(seat) && (!takesPart() || mark.accepted() < highestAccepted)) {
+            String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
+            group.violate(new Violation(
+                    "I7", group.nowMicros(), seat, 0, "it answers a read with " + mark + ", but " + fault));
+        }
     }
 
     boolean isIn(long run) {
@@ -354,7 +377,9 @@ final class SimReplica {
         long run = runs;
         disk.sync(() -> {
             onDisk.run();
-            clock.run(() -> guarded(() -> synced(position, run)));
+            if (run == runs) {
+                happen((running, now) -> running.synced(position, now));
+            }
         });
     }
 }

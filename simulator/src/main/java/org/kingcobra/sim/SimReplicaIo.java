@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration.SeatHolder;
@@ -53,6 +54,11 @@ final class SimReplicaIo implements ReplicaIo {
             if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
                 group.violate(new Violation("I15", group.nowMicros(), seat, 0, "it votes before its first sync"));
             }
+            if (message instanceof Message.VoteMessage cast
+                    && cast.vote().kind() == SignedKind.ACCEPT
+                    && cast.vote().replica() == seat) {
+                replica.accepted(cast.vote().slot().sequence());
+            }
             replica.send(to, wrapped(message));
         }
     }
@@ -77,6 +83,7 @@ final class SimReplicaIo implements ReplicaIo {
         if (isAlive()) {
             replica.host().ifPresent(host -> group.machines().verify(seat, host.configurations()));
             replica.host().ifPresent(host -> group.parties().learn(host.newestMembership()));
+            replica.costs().executed(batch.envelopes(), execution);
             group.executed(seat, batch, execution);
             replica.answer(execution);
         }
@@ -140,6 +147,7 @@ final class SimReplicaIo implements ReplicaIo {
     @Override
     public void configured(ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
         if (isAlive()) {
+            group.machines().verifyLearnt(seat, chain);
             group.machines().configured(seat, peers);
         }
     }

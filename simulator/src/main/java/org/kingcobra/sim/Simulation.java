@@ -29,6 +29,7 @@ public final class Simulation {
     private static final int READINGS_WHERE_TIME_IS_NEEDED = 10;
 
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
+    private static final int ONE_IN_HAS_EMPTY_FOLDERS = 4;
 
     /** In a third of the schedules, several instances share each client's key. */
     private static final List<Integer> INSTANCES = List.of(1, 1, 1, 1, 2, 3);
@@ -53,7 +54,7 @@ public final class Simulation {
         Swarm swarm = Swarm.draw(random, replicas);
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
-        return new Scenario(
+        Scenario drawn = new Scenario(
                 replicas,
                 seed,
                 workload.name(),
@@ -67,7 +68,8 @@ public final class Simulation {
                 swarm.healAtMicros(),
                 false,
                 plan,
-                deployment(RandomStream.named(seed, "deployment"), swarm, workload.needsTime()));
+                deployment(RandomStream.named(seed, "deployment"), swarm, workload));
+        return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? Calm.of(drawn) : drawn;
     }
 
     /** Makes the last seats of a scenario spare. The group then grows by them and shrinks again. */
@@ -76,7 +78,7 @@ public final class Simulation {
     }
 
     /** Mostly as in production; clocks that are told cost messages, and real signatures cost time, so most runs have none. */
-    private static Deployment deployment(RandomStream random, Swarm swarm, boolean needsTime) {
+    private static Deployment deployment(RandomStream random, Swarm swarm, Workload workload) {
         Durability durability = random.pick(List.of(
                 Durability.DURABLE, Durability.DURABLE, Durability.DURABLE, Durability.ASYNC, Durability.MEMORY));
         long rarely = swarm.healAtMicros() / 3;
@@ -84,7 +86,7 @@ public final class Simulation {
         long often = swarm.healAtMicros() / READINGS_WHERE_TIME_IS_NEEDED;
         return new Deployment(
                 durability,
-                needsTime ? often : clockMicros,
+                workload.needsTime() ? often : clockMicros,
                 random.below(ONE_IN_SIGNS_FOR_REAL) == 0,
                 random.pick(List.of(
                         Scenario.Formats.FORMAT1,
@@ -92,7 +94,8 @@ public final class Simulation {
                         Scenario.Formats.FORMAT2,
                         Scenario.Formats.UPGRADE)),
                 0,
-                0);
+                0,
+                random.below(ONE_IN_HAS_EMPTY_FOLDERS) == 0 && !workload.isUpgraded());
     }
 
     private static ClientLoad load(RandomStream random, Swarm swarm) {

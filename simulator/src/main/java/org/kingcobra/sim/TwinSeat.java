@@ -91,7 +91,7 @@ final class TwinSeat implements SimNetwork.Tap<SimMessage> {
                     || round.filter(now -> !now.areTogether(twin, from)).isEmpty();
             if (hears) {
                 SimReplica hearing = twins.get(second);
-                guarded(hearing, () -> hearing.receive(from, message));
+                hearing.offer(() -> hearing.receive(from, message));
             }
         }
     }

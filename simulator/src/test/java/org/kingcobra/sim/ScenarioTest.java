@@ -54,7 +54,7 @@ class ScenarioTest {
         "4.8.16,9.8.16,expected a checkpoint interval of at least the window",
         ":4.25.5,:4.25.0,expected 1 to 1000 operations per envelope",
         "within,without,expected 'within' or 'beyond'",
-        "within,within.SOMETIMES,'expected DURABLE, ASYNC, MEMORY, ED25519, FORMAT1, UPGRADE or clock and a number'",
+        "within,within.SOMETIMES,'expected DURABLE, ASYNC, MEMORY, ED25519, EMPTY, FORMAT1, UPGRADE or clock and a number'",
         "within,within.clock5,expected clocks to be told never",
         "within,within.clockx,expected how often clocks are told",
         "crash,crush,expected one of crash",

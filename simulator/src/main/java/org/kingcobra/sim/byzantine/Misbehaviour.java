@@ -60,6 +60,7 @@ interface Misbehaviour {
             case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(seat);
             case CLINGING_LEADER -> new TermFaults.Clinging(seat);
             case USURPER -> new TermFaults.Usurpation(seat);
+            case FORGED_LINKS -> new ForgedLinks(seat);
             case COLLUSION -> Collusion.joined(seat);
         };
     }

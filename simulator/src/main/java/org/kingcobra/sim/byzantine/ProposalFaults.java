@@ -157,22 +157,43 @@ final class ProposalFaults {
         }
     }
 
-    /** Leads as late as it can without being suspected. */
+    /**
+     * Leads as late as it can without being suspected. A proposal leaves late, with its envelopes or by their digests. Or it leaves at
+     * once by digests, and a peer that lacks an envelope waits for the batch. A SYNC is late too.
+     */
     static final class SlowLeader implements Misbehaviour {
+        private enum Form {
+            INLINE,
+            BY_DIGESTS,
+            FETCHED
+        }
+
         private final Seat seat;
+        private final Form form;
 
         SlowLeader(Seat seat) {
             this.seat = seat;
+            this.form = seat.random.pick(Form.class);
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (honest instanceof Message.Propose) {
-                long almostTooLateMicros = seat.place.settings().leaderTimeoutMicros() * 9 / 10;
-                seat.place.after(almostTooLateMicros, () -> seat.place.send(to, honest));
-                return Seat.nothing();
+            if (honest instanceof Message.Propose propose) {
+                return switch (form) {
+                    case INLINE -> late(to, propose);
+                    case BY_DIGESTS -> late(to, propose.inlineUpTo(0));
+                    case FETCHED -> List.of(propose.inlineUpTo(0));
+                };
             }
-            return List.of(honest);
+            return honest instanceof Message.FoundBatch || honest instanceof Message.Sync
+                    ? late(to, honest)
+                    : List.of(honest);
+        }
+
+        private List<Message> late(int to, Message message) {
+            long almostTooLateMicros = seat.place.settings().leaderTimeoutMicros() * 9 / 10;
+            seat.place.after(almostTooLateMicros, () -> seat.place.send(to, message));
+            return Seat.nothing();
         }
     }
 

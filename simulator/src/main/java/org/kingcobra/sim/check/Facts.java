@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Membership;
@@ -149,6 +150,11 @@ public record Facts(
         /** The voters that do not lead in a membership. */
         default List<Integer> skipped(long membership) {
             return List.of();
+        }
+
+        /** What its files hold now; empty unless its votes wait for them. */
+        default Optional<Recovered> log(int seat) {
+            return Optional.empty();
         }
 
         /** Its disk. */

@@ -27,6 +27,11 @@ public interface Model {
      */
     Optional<Reply> apply(int service, Ordered command);
 
+    /** Whether commands cost so much that a batch may put some of them off. */
+    default boolean exhaustsBatches() {
+        return false;
+    }
+
     /** What the operation was answered in the group, whether or not the model knows what it must be; each once and in order. */
     default void answered(int service, Ordered command, Reply reply) {}
 

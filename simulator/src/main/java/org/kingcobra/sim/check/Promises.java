@@ -195,14 +195,7 @@ final class Promises implements Check {
         }
         incarnations.put(seat, incarnation.nonce());
         runs.merge(seat, 1L, Long::sum);
-        ballots.forEach((ballot, cast) -> {
-            boolean isOpen =
-                    ballot.slot().membership() >= membership && ballot.slot().sequence() > stable;
-            boolean isOwn = ballot.seat() == seat && cast.incarnation().equals(incarnation.nonce());
-            if (isOwn && isCounted(ballot.kind()) && isOpen && !recalled.has(ballot)) {
-                violate(atMicros, seat, "its " + ballot.kind() + " in " + ballot.slot() + " is not in its log");
-            }
-        });
+        expectLogged(atMicros, recalled, membership, stable);
         long known = recalled.decidedSince(stable);
         Optional.ofNullable(vouched.get(seat))
                 .filter(made -> made.incarnation().equals(incarnation.nonce()) && made.sequence() > known)
@@ -220,19 +213,53 @@ final class Promises implements Check {
         }
     }
 
+    /** A replica may have to start from the checkpoint for which its log was cut, so the log must hold all votes after that. */
+    @Override
+    public void ended(Ending event) {
+        for (Standing standing : event.replicas()) {
+            standing.host()
+                    .ifPresent(host -> facts.seats().log(standing.seat()).ifPresent(log -> {
+                        Recalled recalled = new Recalled(standing.seat());
+                        log.records().forEach(entry -> entry.match(recalled));
+                        expectLogged(
+                                event.atMicros(),
+                                recalled,
+                                host.membership().id(),
+                                log.cut().sequence());
+                    }));
+        }
+    }
+
+    /** Each WRITE and ACCEPT of this incarnation after a sequence, and its highest STOP, from a membership on. */
+    private void expectLogged(long atMicros, Recalled recalled, long membership, long afterSequence) {
+        int seat = recalled.seat;
+        ballots.forEach((ballot, cast) -> {
+            boolean isOwn = ballot.seat() == seat && cast.incarnation().equals(incarnation(seat));
+            if (isOwn && ballot.slot().membership() >= membership && recalled.lacks(ballot, afterSequence)) {
+                violate(atMicros, seat, "its " + ballot.kind() + " in " + ballot.slot() + " is not in its log");
+            }
+        });
+    }
+
     /** A replica's records, as it starts. */
     private static final class Recalled implements LogRecord.Cases<Boolean> {
         private final int seat;
         private final Map<Ballot, Vote> votes = new LinkedHashMap<>();
         private final Map<Term, Long> led = new HashMap<>();
+        private final Map<Long, Long> stopped = new HashMap<>(); // never iterated
         private final Set<Long> decided = new HashSet<>(); // never iterated
 
         Recalled(int seat) {
             this.seat = seat;
         }
 
-        boolean has(Ballot ballot) {
-            return votes.containsKey(ballot);
+        /** A STOP stands for all earlier ones of its membership. */
+        boolean lacks(Ballot ballot, long afterSequence) {
+            if (ballot.kind() == SignedKind.STOP) {
+                return stopped.getOrDefault(ballot.slot().membership(), -1L)
+                        < ballot.slot().regency();
+            }
+            return isCounted(ballot.kind()) && ballot.slot().sequence() > afterSequence && !votes.containsKey(ballot);
         }
 
         private boolean keep(Vote vote) {
@@ -252,6 +279,7 @@ final class Promises implements Check {
 
         @Override
         public Boolean stopped(LogRecord.Stopped entry) {
+            stopped.merge(entry.stop().slot().membership(), entry.stop().slot().regency(), Math::max);
             return keep(entry.stop());
         }
 

@@ -169,7 +169,8 @@ final class Reexecution implements Check, Order {
 
         private void replay(Envelope envelope, EnvelopeReply reply) {
             windows.open(envelope, services.clock().isFounder(envelope.client()));
-            for (int i = 0; i < reply.getResultsCount() && !stopped; i++) {
+            int end = firstPutOff(reply);
+            for (int i = 0; i < end && !stopped; i++) {
                 OperationResult result = reply.getResults(i);
                 Reply actual = new Reply(result.getEffective(), result.getStatus(), result.getResult());
                 Optional<Reply> known = windows.answer(envelope, i);
@@ -184,6 +185,17 @@ final class Reexecution implements Check, Order {
                     compare(reply, i, expected.get(), known.isPresent());
                 }
             }
+        }
+
+        /** A batch that has run out of work answers AHEAD to the rest of an envelope, but never to its own first command. */
+        private int firstPutOff(EnvelopeReply reply) {
+            int end = reply.getResultsCount();
+            while (services.model().exhaustsBatches()
+                    && end > (command == 0 ? 1 : 0)
+                    && reply.getResults(end - 1).equals(result(Reply.refused(HostStatus.AHEAD)))) {
+                end--;
+            }
+            return end;
         }
 
         /** Until another change of the membership has taken effect. */

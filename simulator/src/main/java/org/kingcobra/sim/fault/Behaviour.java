@@ -16,7 +16,7 @@ public enum Behaviour {
     SILENT_LEADER,
     /** Speaks to some, never to the others. */
     SELECTIVE,
-    /** Proposes as late as it may. */
+    /** Sends its proposals, the batches that peers fetch, and its SYNC as late as it may. */
     SLOW_LEADER,
     /** Says again what it, or anybody, said before. */
     REPLAYER,
@@ -55,5 +55,7 @@ public enum Behaviour {
     /** As leader never hands over, and goes on proposing after its term. */
     CLINGING_LEADER,
     /** Asks for the next regency that it would lead, and proposes in it ahead of its turn. */
-    USURPER
+    USURPER,
+    /** Shows links of the configuration chain that no quorum has signed, and endorses what nobody has proposed. */
+    FORGED_LINKS
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntToLongFunction;
 
 /**
  * Links between nodes: each message takes a while, may get lost, come twice, come changed or wait behind a partition or in a
@@ -127,6 +128,7 @@ public final class SimNetwork<M> {
     private final TreeMap<Link, ArrayDeque<M>> clogged = new TreeMap<>();
     private final TreeSet<Link> damaged = new TreeSet<>();
     private Wire<M> wire = (from, to, message) -> {};
+    private IntToLongFunction departureMicros = from -> 0;
     private LinkPolicy policy = LinkPolicy.CALM;
     private Reachability reachability = (from, to) -> true;
     private long lost;
@@ -157,6 +159,16 @@ public final class SimNetwork<M> {
     /** Nobody sits there any more. */
     public void untap(int node) {
         taps.set(node, new Untapped(node));
+    }
+
+    /** By sender, how much later than now a message leaves, because the sender is still at the work that leads to it. */
+    public void setDepartures(IntToLongFunction micros) {
+        departureMicros = micros;
+    }
+
+    /** Whether no partition lies between two nodes, in this direction. */
+    public boolean reaches(int from, int to) {
+        return reachability.reaches(from, to);
     }
 
     public void setPolicy(LinkPolicy newPolicy) {
@@ -223,7 +235,9 @@ public final class SimNetwork<M> {
     }
 
     private void deliver(int from, int to, M message) {
-        long delayMicros = policy.delayLeastMicros + random.exponential(policy.delayMeanMicros);
+        long delayMicros = departureMicros.applyAsLong(from)
+                + policy.delayLeastMicros
+                + random.exponential(policy.delayMeanMicros);
         if (happens(policy.corruptionPpm)) {
             corrupted++;
             damaged.add(new Link(from, to));

@@ -23,6 +23,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether its commands cost much time. Half of its schedules then have no faults, so that only the load can do harm. */
+    default boolean isHeavy() {
+        return false;
+    }
+
     /** Whether clients sign what services verify, beside their envelopes: they then have real keys. */
     default boolean signsDocuments() {
         return false;

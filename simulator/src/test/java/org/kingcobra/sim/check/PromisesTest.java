@@ -179,9 +179,25 @@ class PromisesTest {
     void aVoteOfBeforeMayBeRepeatedInARegencyThatWasStopped() {
         say(write(0, 0, "a"));
         stop(0, 1);
-        begin(0, new LogRecord.Wrote(write(0, 0, "a"), Batch.EMPTY), new LogRecord.Wrote(later(), Batch.EMPTY));
+        begin(
+                0,
+                new LogRecord.Wrote(write(0, 0, "a"), Batch.EMPTY),
+                new LogRecord.Wrote(later(), Batch.EMPTY),
+                stopped(0, 1));
         say(write(0, 0, "a"), later());
         expectNothing();
+    }
+
+    private LogRecord stopped(int seat, long regency) {
+        return new LogRecord.Stopped(vote(seat, SignedKind.STOP, regency, 0, ""));
+    }
+
+    @Test
+    void aLogHoldsTheHighestStop() {
+        stop(0, 1);
+        stop(0, 2);
+        begin(0, stopped(0, 1));
+        expectOnly("its STOP in Slot[membership=0, regency=2, sequence=0] is not in its log");
     }
 
     private Vote later() {
@@ -214,7 +230,7 @@ class PromisesTest {
         stop(0, 2);
         say(write(0, 1, "a"));
         told.disks.get(0).crash();
-        begin(0, new LogRecord.Wrote(write(0, 1, "a"), Batch.EMPTY));
+        begin(0, new LogRecord.Wrote(write(0, 1, "a"), Batch.EMPTY), stopped(0, 2));
         expectNothing();
         say(write(0, 1, "b"));
         expectOnly("has said something else there before");

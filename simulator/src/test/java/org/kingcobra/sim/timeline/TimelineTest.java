@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -37,8 +38,13 @@ class TimelineTest {
 
     @Test
     void whatNodesDoTogetherStandsInOneLineInEachOfTheirColumns() {
+        assertTrue(LongStream.range(0, 20).anyMatch(TimelineTest::hasARowInWhichAllExecute));
+    }
+
+    /** In most runs a client's answer comes between the executions, and splits their row. */
+    private static boolean hasARowInWhichAllExecute(long seed) {
         Timeline timeline = new Timeline(4);
-        SimReport report = run(LEADERLESS, Counting::new, timeline);
+        SimReport report = run(LEADERLESS.withSeed(seed), Counting::new, timeline);
         assertTrue(report.isClean(), report.violations().toString());
         List<TimelineRow> rows = Rows.of(report, timeline, List.of());
         for (TimelineRow row : rows) {
@@ -46,8 +52,8 @@ class TimelineTest {
                     row.moments().size(),
                     row.moments().stream().map(Moment::node).distinct().count());
         }
-        assertTrue(rows.stream()
-                .anyMatch(row -> row.moments().size() == 4 && row.first().kind() == Kind.EXECUTES));
+        return rows.stream()
+                .anyMatch(row -> row.moments().size() == 4 && row.first().kind() == Kind.EXECUTES);
     }
 
     @Test

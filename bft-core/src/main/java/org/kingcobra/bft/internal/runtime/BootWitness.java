@@ -7,9 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.backup.LogOwner;
@@ -20,6 +18,7 @@ import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.order.LogRecord;
 import org.kingcobra.bft.internal.order.LogRecordCodec;
+import org.kingcobra.bft.internal.replica.BootPoll;
 import org.kingcobra.bft.internal.replica.BootToken;
 import org.kingcobra.bft.internal.replica.FoundingProof;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
@@ -35,11 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells a first boot from a lost folder by asking the peers (docs/network.md). No local file can tell, because a
- * restored or read-only configuration looks the same both times.
- *
- * <p>Each new folder draws and signs a token. Each replica stores the first token that it sees of every peer. A boot is
- * the first if Q-1 peers confirm its token. Two such sets share f peers. One of them is correct, since a replica that
- * has lost its folder counts against f itself. A different token with the replica's signature proves an earlier boot.
+ * restored or read-only configuration looks the same both times. {@link BootPoll} has the rules, and this class the files.
  *
  * <p>Its record, {@code boots/record}, also names the history that the folder belongs to.
  */
@@ -54,9 +49,9 @@ final class BootWitness implements AutoCloseable {
     private final Path data;
     private final Path file;
     private final FolderLock lock;
-    private final Map<Integer, Boolean> confirmations = new TreeMap<>();
+    private final BootPoll poll;
     private volatile BootRecord record = BootRecord.getDefaultInstance();
-    private boolean hasBootedBefore;
+
     private boolean wasDamaged;
 
     /** As the other, for a group that may have any history. */
@@ -80,6 +75,7 @@ final class BootWitness implements AutoCloseable {
             lock.close();
             throw e;
         }
+        poll = new BootPoll(member.genesis().size(), token(), this::isOwn);
     }
 
     private void load() throws IOException {
@@ -236,47 +232,34 @@ final class BootWitness implements AutoCloseable {
         if (!isFounder(seat, key)) {
             return LinkWitness.getDefaultInstance();
         }
-        if (record.getWitnessed(seat).isEmpty()) {
-            write(record.toBuilder().setWitnessed(seat, token));
+        BootRecord witnessed = BootPoll.witnessed(record, seat, token);
+        if (!witnessed.equals(record)) {
+            write(witnessed.toBuilder());
         }
-        return LinkWitness.newBuilder()
-                .setFirstToken(record.getWitnessed(seat))
-                .setIsComplete(record.getVerdict() != Verdict.LATER)
-                .build();
+        return BootPoll.answer(record, seat);
     }
 
     synchronized void hear(int seat, LinkWitness answer) {
-        if (isPending() && seat < member.genesis().size().n()) { // A standby is no witness.
-            boolean isSame = answer.getFirstToken().equals(token());
-            hasBootedBefore |= !isSame && isOwn(answer.getFirstToken());
-            confirmations.put(seat, isSame && answer.getIsComplete());
+        if (isPending()) {
+            poll.hear(seat, answer);
         }
     }
 
     synchronized boolean hasHeard(int seat) {
-        return confirmations.containsKey(seat);
+        return poll.hasHeard(seat);
     }
 
-    /**
-     * Ends the wait if the answers suffice. Starting as an amnesiac is always safe, but needs a group that runs.
-     *
-     * @param hasWaited whether every peer has had its chance to prove an earlier boot
-     * @param hasGroupRun whether f+1 peers have executed a batch
-     * @param isReconfigured whether the group has left its first configuration, whose quorums are counted here
-     */
+    /** Ends the wait if the answers suffice. The parameters are those of {@link BootPoll#verdict}. */
     synchronized void decide(boolean hasWaited, boolean hasGroupRun, boolean isReconfigured) throws IOException {
-        int quorum = member.genesis().size().quorum();
-        boolean isConfirmed = 1 + Collections.frequency(confirmations.values(), true) >= quorum;
-        if (hasBootedBefore
-                || isReconfigured
-                || (hasWaited && !isConfirmed && hasGroupRun && confirmations.size() >= quorum)) {
+        Verdict verdict = poll.verdict(hasWaited, hasGroupRun, isReconfigured);
+        if (verdict == Verdict.LATER) {
             LOG.warn(
                     "replica {} has an empty folder, but may have voted before: it fetches the state and rejoins."
                             + " If 'kingcobra status' says that too few replicas vote, run 'kingcobra recover'",
                     member.seat());
             Files.deleteIfExists(data.resolve(FirstBoot.TOKEN));
             write(record.toBuilder().setVerdict(Verdict.LATER));
-        } else if (hasWaited && isConfirmed) {
+        } else if (verdict == Verdict.FIRST) {
             try (FileStorage files = FileStorage.open(data)) {
                 GroupFolder.write(data, files, () -> FirstBoot.init(files));
             }
