@@ -15,9 +15,10 @@ import java.util.function.UnaryOperator;
  * @param name for the table: words joined by hyphens
  * @param slip what the patched class does wrong
  * @param replicas the size of the group in which it can be seen
+ * @param needsReconfiguration whether it shows only in the schedules of {@code sim run --reconfigure}
  * @param edits what is changed, in order
  */
-public record PlantedBug(String name, String slip, int replicas, List<Edit> edits) {
+public record PlantedBug(String name, String slip, int replicas, boolean needsReconfiguration, List<Edit> edits) {
     public PlantedBug {
         checkArgument(name.matches("[a-z0-9-]+"), "expected words joined by hyphens, got %s", name);
         checkArgument(!edits.isEmpty(), "expected a change in %s", name);
@@ -25,11 +26,15 @@ public record PlantedBug(String name, String slip, int replicas, List<Edit> edit
     }
 
     static PlantedBug bug(String name, String slip, Edit... edits) {
-        return new PlantedBug(name, slip, 4, List.of(edits));
+        return new PlantedBug(name, slip, 4, false, List.of(edits));
     }
 
     PlantedBug among(int otherReplicas) {
-        return new PlantedBug(name, slip, otherReplicas, edits);
+        return new PlantedBug(name, slip, otherReplicas, needsReconfiguration, edits);
+    }
+
+    PlantedBug inReconfiguration() {
+        return new PlantedBug(name, slip, replicas, true, edits);
     }
 
     /**

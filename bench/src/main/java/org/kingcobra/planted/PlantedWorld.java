@@ -1,6 +1,5 @@
 package org.kingcobra.planted;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
@@ -11,17 +10,6 @@ import org.kingcobra.sim.timeline.ReportText;
 public final class PlantedWorld implements World {
     /** Runs that a plan's shrinking may take. */
     private static final int SHRINKING_RUNS_MAX = 400;
-
-    @Override
-    public List<String> violated(long scheduleSeed, int replicas) {
-        SimReport report = Simulation.run(Simulation.generate(scheduleSeed, replicas));
-        List<String> found = new ArrayList<>();
-        if (!report.violations().isEmpty()) {
-            found.add(report.scenario().toString());
-            report.violations().forEach(violation -> found.add(violation.toString()));
-        }
-        return found;
-    }
 
     @Override
     public List<String> violations(String replay) {

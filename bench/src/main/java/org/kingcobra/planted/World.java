@@ -7,13 +7,6 @@ import java.util.List;
  * other type exists once on each side. May be used by many threads.
  */
 public interface World {
-    /**
-     * Runs the schedule that the default generator draws.
-     *
-     * @return nothing, or the replay string and after it what it violates, a line each
-     */
-    List<String> violated(long scheduleSeed, int replicas);
-
     /** What a schedule violates, given as a replay string, a line each. */
     List<String> violations(String replay);
 

@@ -1,7 +1,9 @@
 package org.kingcobra.cli.sim;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,9 +12,14 @@ import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.World;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.fault.FaultKind;
 
-/** Looks for a bug with the schedules that {@code sim run} draws, which know nothing of it. */
-record PlantedSearch(long seed, int schedulesMax, int threads) {
+/**
+ * Looks for a bug with the schedules that {@code sim run} draws, which know nothing of it.
+ *
+ * @param workload its name; empty where each schedule draws one
+ */
+record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> workload) {
     /**
      * What came of it.
      *
@@ -33,10 +40,13 @@ record PlantedSearch(long seed, int schedulesMax, int threads) {
         World world = PatchedClasses.with(bug);
         ConcurrentSkipListMap<Long, List<String>> hits = new ConcurrentSkipListMap<>();
         AtomicLong lowest = new AtomicLong(schedulesMax);
+        int spareSeats = bug.needsReconfiguration() ? ScheduleOptions.SPARE_SEATS : 0;
+        Schedules drawn = new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), workload, spareSeats, 0);
         ScheduleWorkers.run(threads, number -> number < lowest.get(), number -> {
-            List<String> violated = world.violated(Schedules.seed(seed, number), bug.replicas());
-            if (!violated.isEmpty() && isCleanAsShipped(violated.get(0))) {
-                hits.put(number, violated);
+            String replay = drawn.scenario(number).toString();
+            List<String> violations = world.violations(replay);
+            if (!violations.isEmpty() && isCleanAsShipped(replay)) {
+                hits.put(number, List.of(replay, violations.get(0)));
                 lowest.accumulateAndGet(number, Math::min);
             }
         });

@@ -28,7 +28,7 @@ final class PlantedTable {
                 .append(search.seed())
                 .append(
                         "` draws; the generator knows nothing of the bugs. A schedule counts only if the classes as shipped\n")
-                .append("pass it. Written by `./kingcobra sim planted --docs docs/planted-bugs.md`; at most ")
+                .append("pass it. Written by `./kingcobra sim planted --docs FILE`; at most ")
                 .append(String.format(Locale.ROOT, "%,d", search.schedulesMax()))
                 .append(" schedules a bug,\n")
                 .append(search.threads())

@@ -17,7 +17,7 @@ final class ScheduleOptions {
     /** The smallest group in which one replica may be faulty. */
     private static final int REPLICAS_MIN = 4;
 
-    private static final int SPARE_SEATS = 4;
+    static final int SPARE_SEATS = 4;
     private static final int STANDBYS_MAX = 33;
 
     /** More than any machine has cores; each takes memory. */
@@ -65,10 +65,14 @@ final class ScheduleOptions {
             throw new UsageException("expected --replicas from " + REPLICAS_MIN + " to " + most + ", got " + replicas);
         }
         Set<FaultKind> kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
-        if (workload != null && !Workloads.isKnown(workload)) {
-            throw new UsageException("expected --workload from " + Workloads.names() + ", got '" + workload + "'");
+        return new Schedules(seed, replicas, kinds, workload(workload), spareSeats, standbys);
+    }
+
+    static Optional<String> workload(@Nullable String name) throws UsageException {
+        if (name != null && !Workloads.isKnown(name)) {
+            throw new UsageException("expected --workload from " + Workloads.names() + ", got '" + name + "'");
         }
-        return new Schedules(seed, replicas, kinds, Optional.ofNullable(workload), spareSeats, standbys);
+        return Optional.ofNullable(name);
     }
 
     int threads() throws UsageException {

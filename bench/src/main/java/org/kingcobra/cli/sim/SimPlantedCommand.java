@@ -54,6 +54,12 @@ final class SimPlantedCommand implements Callable<Integer> {
     @Option(names = "--bug", paramLabel = "NAME", split = ",", description = "only these bugs")
     private List<String> names = List.of();
 
+    @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            description = "only this workload; default one drawn for each schedule")
+    private @Nullable String workload;
+
     @Option(names = "--docs", paramLabel = "FILE", description = "writes the table as Markdown as well")
     private @Nullable Path docs;
 
@@ -66,7 +72,10 @@ final class SimPlantedCommand implements Callable<Integer> {
             throw new UsageException("expected --docs without --no-shrink, because the table lists shrunk schedules");
         }
         PlantedSearch search = new PlantedSearch(
-                seed, ScheduleOptions.positive("--schedules", schedules), ScheduleOptions.threads(threads));
+                seed,
+                ScheduleOptions.positive("--schedules", schedules),
+                ScheduleOptions.threads(threads),
+                ScheduleOptions.workload(workload));
         List<PlantedBug> bugs = bugs();
         if (docs != null) {
             OutputFile.check(docs); // hours before it is written

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +37,7 @@ class PlantedTableTest {
     @Test
     void aRowSaysWhatWasPlantedAndHowItWasSeen() {
         PlantedBug bug = PlantedBugs.ALL.get(0);
-        String table = PlantedTable.of(new PlantedSearch(7, 20_000, 2), List.of(found(bug, 2)));
+        String table = PlantedTable.of(new PlantedSearch(7, 20_000, 2, Optional.empty()), List.of(found(bug, 2)));
         assertTrue(table.contains("| VoteBox | 4 | 3 | 0.5 | 2 | I1 at 5 us: a \\| b |"), table);
         assertTrue(table.contains("`sim run --seed 7`"), table);
         assertTrue(table.contains("Median shrunk plan: 2 faults"), table);

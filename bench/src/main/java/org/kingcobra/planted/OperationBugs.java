@@ -1,0 +1,100 @@
+package org.kingcobra.planted;
+
+import static org.kingcobra.planted.PlantedBug.bug;
+
+import java.util.List;
+
+/** Slips around consensus: in reconfiguration, log cuts, reads and boots. */
+final class OperationBugs {
+    private static final String INTERNAL = "org.kingcobra.bft.internal.";
+
+    private OperationBugs() {}
+
+    static List<PlantedBug> reconfiguration() {
+        return List.of(
+                bug(
+                        "one-signature-proves-a-link",
+                        "a link of the configuration chain needs Q signatures, but only one of them must be valid",
+                        new Edit("org.kingcobra.bft.membership.ConfigurationChain", ".allMatch(", ".anyMatch(")),
+                bug(
+                                "endorsement-not-verified",
+                                "any bytes from a voter pass for its signature of the next configuration",
+                                new Edit(
+                                        INTERNAL + "execution.Configurations",
+                                        "signatures.verify(command.client(), statement, signature)",
+                                        "signature.size() > Digest.BYTES"))
+                        .inReconfiguration());
+    }
+
+    static List<PlantedBug> logCuts() {
+        return List.of(
+                bug(
+                        "cut-one-sequence-too-far",
+                        "a cut of the log also drops a segment that ends just after the checkpoint",
+                        new Edit(
+                                INTERNAL + "log.SegmentWriter",
+                                "if (segment.getValue() > sequence) {",
+                                "if (segment.getValue() > sequence + 1) {")),
+                bug(
+                        "cut-drops-promises",
+                        "a cut of the log drops the STOP and the regencies of the current membership",
+                        new Edit(
+                                INTERNAL + "log.SegmentWriter",
+                                "RecordTopic.firstOf(checkpoint.slot().membership())",
+                                "RecordTopic.firstOf(checkpoint.slot().membership() + 1)")));
+    }
+
+    static List<PlantedBug> reads() {
+        return List.of(
+                bug(
+                        "read-waits-for-too-low-a-mark",
+                        "a fast read waits for the (f+1)-th smallest mark, not for the Q-th",
+                        new Edit(INTERNAL + "order.FastRead", ".skip(quorum - 1L)", ".skip(size.f())")),
+                bug(
+                        "amnesiac-answers-reads",
+                        "a replica that has lost its votes reports marks before it has rejoined",
+                        new Edit(
+                                INTERNAL + "order.OrderState",
+                                "Optional<ReadMark> readMark() { if (!takesPart() || diverged) {",
+                                "Optional<ReadMark> readMark() { if (diverged) {")),
+                bug( // jgroups-raft 1.1.4 does this: a leader that is cut off confirms a write that is then lost.
+                        "read-commits-a-waiting-write",
+                        "on a read, a leader takes its next undecided proposal for decided",
+                        new Edit(INTERNAL + "replica.ReplicaNode", "reads.add(request, atMicros);", """
+                                if (!barrier.isStuck()) {
+                                    happenAll(barrier.offer(order.beforeRead()));
+                                    run();
+                                }
+                                reads.add(request, atMicros);
+                                """),
+                        new Edit(INTERNAL + "order.OrderingReplica", "public Optional<ReadMark> readMark() {", """
+                                public List<Effect> beforeRead() {
+                                    state.instances.find(state.instances.delivered() + 1)
+                                            .filter(next -> state.leads() && !next.isDecided())
+                                            .ifPresent(next -> next.ownWrite().ifPresent(own -> {
+                                                next.decide(Certificate.of(List.of(
+                                                        state.sign(SignedKind.ACCEPT, own.slot(), own.digest()))));
+                                                voting.advance(next);
+                                            }));
+                                    return state.takeEffects();
+                                }
+
+                                public Optional<ReadMark> readMark() {
+                                """)));
+    }
+
+    static List<PlantedBug> boots() {
+        return List.of(
+                bug(
+                        "first-boot-token-kept",
+                        "the token of the first boot stays on the disk",
+                        new Edit(INTERNAL + "log.FirstBoot", "opened.log().deleteOnceSynced(TOKEN);", "")),
+                bug(
+                        "latest-token-witnessed",
+                        "a witness stores the latest boot token of a peer, not the first",
+                        new Edit(
+                                INTERNAL + "replica.BootPoll",
+                                "return record.getWitnessed(seat).isEmpty()",
+                                "return !record.getWitnessed(seat).equals(token)")));
+    }
+}
