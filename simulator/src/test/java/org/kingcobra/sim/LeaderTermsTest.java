@@ -118,10 +118,13 @@ class LeaderTermsTest {
         Run correct = new Run(clients, SETTINGS).forTerms(1);
         Run slow = new Run(clients, SETTINGS);
         slow.group.network().tap(0, new LateProposals(slow.group));
-        slow.forTerms(4.75);
+        slow.forTerms(4);
+        while (slow.leaders.size() < 5 && slow.group.nowMicros() < 5 * TERM_MICROS) {
+            slow.group.settle(slow.group.nowMicros() + DELAY_MICROS);
+        }
         assertEquals(List.of(0, 1, 2, 3, 0), slow.leaders);
-        double share = slow.answers / 4.75 / correct.answers;
-        System.out.printf("%d clients keep %.0f %% of the rate%n", clients, 100 * share);
+        double share = (double) slow.answers * TERM_MICROS / slow.group.nowMicros() / correct.answers;
+        System.out.printf("%d clients keep %.0f %% of the rate: %s%n", clients, 100 * share, slow.termsMicros());
         assertTrue(share >= 0.6, () -> "the share is " + share);
     }
 
