@@ -224,8 +224,7 @@ class FailoverTest {
     void aWipedReplicaRejoinsWithoutAPause(int seat) {
         Run run = new Run(seat, 4, FAST, 400);
         run.group.after(FAULT_MICROS, () -> run.kill(seat));
-        // It returns well before the next checkpoint, so the decisions after the state that it fetches are still held.
-        run.group.after(7 * FAULT_MICROS / 2, () -> run.group.restart(seat, DiskOutcome.LOST_DIRECTORY));
+        run.group.after(3 * FAULT_MICROS, () -> run.group.restart(seat, DiskOutcome.LOST_DIRECTORY));
         run.finish();
         System.out.println("wiped " + seat + ": longest pause " + run.pauseMicros / 1_000 + " ms");
         assertTrue(run.group.replica(seat).isSeatedAnew(), run.group::toString);
