@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.net;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -50,7 +51,8 @@ public final class NetworkThreads implements AutoCloseable {
             Class.forName("io.netty.channel.SingleThreadIoEventLoop", false, EventLoop.class.getClassLoader());
             return SharedEventLoop.create(named("network"));
         } catch (ClassNotFoundException e) {
-            return new io.netty.channel.nio.NioEventLoopGroup(1, named("network")).next();
+            EventLoopGroup group = new io.netty.channel.nio.NioEventLoopGroup(1, named("network"));
+            return group.next(); // Through the interface, whose return type is the same in both versions.
         }
     }
 
