@@ -55,7 +55,7 @@ abstract class ServiceUser implements Actor {
             try {
                 readers.remove().read(reply);
             } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("expected the service's words, as f+1 replicas signed them", e);
+                throw new IllegalStateException("expected the service's words, as f+1 replicas sent them", e);
             }
         }
     }

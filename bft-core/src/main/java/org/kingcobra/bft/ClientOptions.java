@@ -15,6 +15,9 @@ import org.kingcobra.bft.model.Limits;
  * @param retryMillis how long until an unanswered envelope is sent again; doubles with each time
  * @param timeoutMillis how long until an unanswered operation's outcome is reported as indeterminate, and how long one that finds no
  *     room waits before it is refused
+ * @param verifiesEveryAnswer whether each answer counts only after its signature is checked. Otherwise f+1 equal answers are
+ *     believed by their authenticated links, and a drawn share is checked. Both are safe with f faulty replicas. With this option,
+ *     even more of them cannot give a false answer without signing it. It costs up to f+1 signature checks an envelope
  */
 public record ClientOptions(
         int envelopesInFlight,
@@ -22,7 +25,8 @@ public record ClientOptions(
         int envelopeBytes,
         int lingerMicros,
         int retryMillis,
-        int timeoutMillis) {
+        int timeoutMillis,
+        boolean verifiesEveryAnswer) {
     public static final ClientOptions DEFAULT = new ClientOptions(8, 1_024, 256 << 10, 0, 1_000, 15_000);
 
     public ClientOptions {
@@ -42,17 +46,46 @@ public record ClientOptions(
         checkArgument(timeoutMillis >= 1, "expected a timeout of at least 1 ms, got %s", timeoutMillis);
     }
 
+    /** Options of a client that believes equal answers by their links. */
+    public ClientOptions(
+            int envelopesInFlight,
+            int envelopeOperations,
+            int envelopeBytes,
+            int lingerMicros,
+            int retryMillis,
+            int timeoutMillis) {
+        this(envelopesInFlight, envelopeOperations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, false);
+    }
+
+    public ClientOptions withEveryAnswerVerified() {
+        return new ClientOptions(
+                envelopesInFlight, envelopeOperations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, true);
+    }
+
     public ClientOptions withEnvelopes(int inFlight, int operations) {
-        return new ClientOptions(inFlight, operations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis);
+        return new ClientOptions(
+                inFlight, operations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, verifiesEveryAnswer);
     }
 
     public ClientOptions withLingerMicros(int micros) {
         return new ClientOptions(
-                envelopesInFlight, envelopeOperations, envelopeBytes, micros, retryMillis, timeoutMillis);
+                envelopesInFlight,
+                envelopeOperations,
+                envelopeBytes,
+                micros,
+                retryMillis,
+                timeoutMillis,
+                verifiesEveryAnswer);
     }
 
     public ClientOptions withTimeouts(int newRetryMillis, int newTimeoutMillis) {
         return new ClientOptions(
-                envelopesInFlight, envelopeOperations, envelopeBytes, lingerMicros, newRetryMillis, newTimeoutMillis);
+                envelopesInFlight,
+                envelopeOperations,
+                envelopeBytes,
+                lingerMicros,
+                newRetryMillis,
+                newTimeoutMillis,
+                verifiesEveryAnswer);
     }
 }

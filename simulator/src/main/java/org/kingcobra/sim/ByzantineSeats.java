@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
@@ -73,7 +74,7 @@ final class ByzantineSeats {
             } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
                 faulty.heard(from, transfer.message());
             } else if (message instanceof SimMessage.Request request) {
-                faulty.requested(from, request.bytes());
+                isForAll = faulty.requested(from, request.bytes());
             } else if (message instanceof SimMessage.Read read) {
                 asked.put(from, read);
             }
@@ -88,6 +89,8 @@ final class ByzantineSeats {
                 faulty.send(to, ordering.message());
             } else if (message instanceof SimMessage.Answer answer) {
                 faulty.answer(to, answer.reply());
+            } else if (message instanceof SimMessage.Hint leader) {
+                faulty.hint(to, leader.hint());
             } else if (message instanceof SimMessage.Transfer transfer) {
                 faulty.send(to, transfer.message());
             } else if (message instanceof SimMessage.ReadAnswer answer && asked.containsKey(to)) {
@@ -180,6 +183,11 @@ final class ByzantineSeats {
         public void send(int to, TransferMessage message) {
             TransferCodec.decode(TransferCodec.encode(message))
                     .ifPresent(whole -> transmit(to, new SimMessage.Transfer(whole)));
+        }
+
+        @Override
+        public void hint(int client, LeaderHint hint) {
+            transmit(client, new SimMessage.Hint(hint));
         }
 
         @Override

@@ -44,6 +44,10 @@ final class Fingerprint implements Message.Visitor, TransferMessage.Visitor {
             mix(1).mix(request.bytes());
         } else if (message instanceof SimMessage.Answer answer) {
             mix(2).mix(answer.reply());
+        } else if (message instanceof SimMessage.Hint leader) {
+            mix(-1).mix(leader.hint().membership())
+                    .mix(leader.hint().regency())
+                    .mix(leader.hint().leader());
         } else if (message instanceof SimMessage.Refusal refusal) {
             mix(0).mix(refusal.bytes()).mix(refusal.busy().firstOperation());
         } else if (message instanceof SimMessage.Read read) {

@@ -1,36 +1,60 @@
 package org.kingcobra.sim;
 
 import com.google.protobuf.ByteString;
+import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.replica.ReplyRouter;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 
 /** Signs what a simulated replica answers, and sends it to each client that has asked or hears the events of a topic. */
-final class ReplyRoute {
+final class ReplyRoute implements ReplyRouter.Out {
     private final SimGroup group;
     private final int seat;
     private final ClockTeller teller;
+    private ReplyRouter router;
 
     /** @param teller hears of the work that there is */
     ReplyRoute(SimGroup group, int seat, ClockTeller teller) {
         this.group = group;
         this.seat = seat;
         this.teller = teller;
+        this.router = new ReplyRouter(seat, group.parties().replica(seat), this);
     }
 
-    void answer(Execution execution) {
-        ByteString attestation = SignedReplies.attestation(group.parties().genesis(), seat, execution);
-        ByteString signature = SignedReplies.sign(group.parties().replica(seat), attestation);
-        for (int leaf = 0; leaf < execution.leaves().size(); leaf++) {
-            for (int client : group.audience(execution.leaves().get(leaf))) {
-                teller.work();
-                group.reply(seat, client, SignedReplies.reply(execution, leaf, attestation, signature));
-            }
+    /** A new run of the replica remembers no request and no answer. */
+    void restart() {
+        router = new ReplyRouter(seat, group.parties().replica(seat), this);
+    }
+
+    ReplyRouter router() {
+        return router;
+    }
+
+    void answer(DecidedBatch batch, Execution execution) {
+        if (execution.leaves().stream().anyMatch(leaf -> !group.audience(leaf).isEmpty())) {
+            teller.work();
         }
+        router.onExecuted(
+                batch, execution, SignedReplies.attestation(group.parties().genesis(), seat, execution));
+    }
+
+    @Override
+    public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
+        group.audience(answer).forEach(client -> group.reply(seat, client, reply.get()));
+    }
+
+    @Override
+    public void hint(ClientInstance client, LeaderHint hint) {
+        group.nodeOf(client.client()).ifPresent(node -> group.send(seat, node, new SimMessage.Hint(hint)));
     }
 
     /** What was answered before, to a client that asks again. */

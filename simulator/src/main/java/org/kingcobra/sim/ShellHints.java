@@ -27,6 +27,7 @@ final class ShellHints {
 
     void closeLinksOf(int peer) {
         IntStream.range(0, group.seats()).forEach(seat -> close(seat, peer));
+        group.clients().forEach(client -> client.unlinked(peer));
     }
 
     /** The replica sees its link to the peer close. The peer may be running. */

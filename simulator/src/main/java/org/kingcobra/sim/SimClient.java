@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
@@ -102,6 +104,11 @@ final class SimClient {
     /** Draws the ids of instances, their restarts, and which of them sends. */
     private final RandomStream turns;
 
+    private final RandomStream audits;
+
+    /** The replicas whose links it has seen close. */
+    private final Set<Integer> unlinked = new TreeSet<>();
+
     private List<RequestedOperation> latest = List.of();
     private Optional<OpenRead> reading = Optional.empty();
     private long wakeAtMicros = Long.MAX_VALUE;
@@ -118,6 +125,7 @@ final class SimClient {
 
         this.events = new SimEvents(world);
         this.turns = world.random("instances of " + role.node());
+        this.audits = world.random("audits of " + role.node());
         for (int i = 0; i < pace.instances(); i++) {
             cores.add(newCore());
         }
@@ -130,7 +138,9 @@ final class SimClient {
                 ENVELOPE_BYTES_MAX,
                 pace.retryMicros(),
                 NEVER_MICROS,
-                pace.readMicros());
+                pace.readMicros(),
+                /* routes= */ true,
+                /* verifiesAll= */ false);
         return new ClientCore<>(new Outside(), settings, role.identity(), turns.nextLong(), 1);
     }
 
@@ -157,6 +167,16 @@ final class SimClient {
         }
 
         @Override
+        public boolean isLinked(int replica) {
+            return !unlinked.contains(replica);
+        }
+
+        @Override
+        public int draw(int bound) {
+            return audits.below(bound);
+        }
+
+        @Override
         public long pastBytesMax() {
             return PAST_BYTES_MAX;
         }
@@ -178,6 +198,20 @@ final class SimClient {
 
     int node() {
         return role.node();
+    }
+
+    /** The process of a replica has ended, and has closed its links. */
+    void unlinked(int replica) {
+        unlinked.add(replica);
+        world.after(1, () -> {
+            cores.forEach(core -> core.unlinked(replica));
+            perform();
+        });
+    }
+
+    /** A replica has started. */
+    void linked(int replica) {
+        unlinked.remove(replica);
     }
 
     /** Whether it is to hear the events of a topic. */
@@ -331,12 +365,12 @@ final class SimClient {
             Envelope envelope = new Envelope(
                     bytes, Digest.of(bytes), sender, send.firstOperation(), send.floor(), send.operations());
             world.signed(new Signed(world.nowMicros(), role.node(), envelope, honest));
-            send(bytes);
+            send.leader().ifPresentOrElse(leader -> send(leader, bytes), () -> send(bytes));
         } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
             world.retried();
             send(repeat.envelope());
-        } else if (effect instanceof ClientEffect.Resend<Caller> resend && !mischief.hasVanished()) {
-            world.send(node(), resend.replica(), new SimMessage.Request(resend.envelope()));
+        } else if (effect instanceof ClientEffect.Resend<Caller> resend) {
+            send(resend.replica(), resend.envelope());
         } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
             readAnswers.asked(read.number());
             world.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
@@ -366,6 +400,12 @@ final class SimClient {
         }
     }
 
+    private void send(int replica, ByteString envelope) {
+        if (!mischief.hasVanished()) {
+            world.send(node(), replica, new SimMessage.Request(envelope));
+        }
+    }
+
     void receive(int from, SimMessage message) {
         boolean isReplica = configuration().votes(from);
         if (message instanceof SimMessage.Transfer transfer
@@ -380,6 +420,9 @@ final class SimClient {
             perform();
         } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
             cores.forEach(core -> core.receive(from, refusal.busy(), world.nowMicros()));
+            perform();
+        } else if (isReplica && message instanceof SimMessage.Hint leader) {
+            cores.forEach(core -> core.receive(from, new Notice.Leader(leader.hint()), world.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Answer answer) {
             route(from, answer.reply());

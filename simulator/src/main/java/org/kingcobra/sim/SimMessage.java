@@ -1,11 +1,12 @@
 package org.kingcobra.sim;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -77,7 +78,7 @@ public sealed interface SimMessage {
         }
     }
 
-    /** To a client: what the replica signed about its envelope. */
+    /** To a client: the replica's signed answer. Clients trust their links, so a corrupted one is lost, as under TLS. */
     record Answer(SignedReply reply) implements SimMessage {
         @Override
         public ByteString bytes() {
@@ -86,11 +87,20 @@ public sealed interface SimMessage {
 
         @Override
         public Optional<SimMessage> read(ByteString changed) {
-            try {
-                return Optional.of(new Answer(SignedReply.parseFrom(changed)));
-            } catch (InvalidProtocolBufferException e) {
-                return Optional.empty();
-            }
+            return Optional.empty();
+        }
+    }
+
+    /** To a client: the leader of the regency that the replica has installed. The link drops a corrupted one. */
+    record Hint(LeaderHint hint) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return ByteString.copyFrom(Longs.toByteArray(hint.regency()));
+        }
+
+        @Override
+        public Optional<SimMessage> read(ByteString changed) {
+            return Optional.empty();
         }
     }
 

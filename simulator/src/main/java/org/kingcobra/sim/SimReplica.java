@@ -7,6 +7,7 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.backup.LogOwner;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -145,11 +146,13 @@ final class SimReplica {
             node = Optional.of(new ReplicaNode(parts, new SimReplicaIo(group, this, seat, runs), start.get()));
             isTickDue = false;
             highestAccepted = 0;
+            replies.restart();
             happen(ReplicaNode::start);
             tellClockLater(runs);
             IntStream.range(0, group.seats())
                     .filter(other -> other != seat) // A new process has new links.
                     .forEach(other -> group.replica(other).happen((peer, now) -> peer.linked(seat, now)));
+            group.clients().forEach(client -> client.linked(seat));
         }
     }
 
@@ -259,7 +262,8 @@ final class SimReplica {
             node().receive(from, ordering.message(), clock.nowMicros());
         } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
             node().receive(from, transfer.message(), clock.nowMicros());
-        } else if (message instanceof SimMessage.Request request) {
+        } else if (message instanceof SimMessage.Request request
+                && !replies.router().onRequest(request.bytes())) {
 
             group.tell(watcher -> watcher.arrived(seat, request.bytes()));
             Admission admission = node().submit(request.bytes(), clock.nowMicros());
@@ -287,6 +291,7 @@ final class SimReplica {
         @Override
         public void settle() {
             node().settle(clock.nowMicros());
+            node.ifPresent(running -> replies.router().follow(running.leaderHint()));
             wakeLater();
         }
 
@@ -369,8 +374,8 @@ final class SimReplica {
         outbox.send(to, message);
     }
 
-    void answer(Execution execution) {
-        replies.answer(execution);
+    void answer(DecidedBatch batch, Execution execution) {
+        replies.answer(batch, execution);
     }
 
     void sync(long position, Runnable onDisk) {

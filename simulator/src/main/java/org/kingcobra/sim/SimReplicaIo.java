@@ -85,7 +85,7 @@ final class SimReplicaIo implements ReplicaIo {
             replica.host().ifPresent(host -> group.parties().learn(host.newestMembership()));
             replica.costs().executed(batch.envelopes(), execution);
             group.executed(seat, batch, execution);
-            replica.answer(execution);
+            replica.answer(batch, execution);
         }
     }
 

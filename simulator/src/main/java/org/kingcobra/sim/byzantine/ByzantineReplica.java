@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -142,7 +143,18 @@ public final class ByzantineReplica {
                 reply.getLeaf(),
                 (misbehaviour, leaf) ->
                         misbehaviour.insteadOfAnswer(client, leaf).stream().toList());
-        said.forEach(leaf -> place.answer(client, leaf, Optional.of(reply)));
+        SignedReply signed = falsified(reply, (misbehaviour, honest) -> List.of(misbehaviour.insteadOfSigned(honest)))
+                .get(0);
+        said.forEach(leaf -> place.answer(client, leaf, Optional.of(signed)));
+    }
+
+    /** The honest replica wants to send a client this hint. */
+    public void hint(int client, LeaderHint honest) {
+        falsified(
+                        honest,
+                        (misbehaviour, hint) ->
+                                misbehaviour.insteadOfHint(hint).stream().toList())
+                .forEach(hint -> place.hint(client, hint));
     }
 
     /** The honest service wants to answer this to a fast read; what a faulty replica says instead, if anything. */
@@ -174,11 +186,13 @@ public final class ByzantineReplica {
         letEach(misbehaviour -> misbehaviour.heard(from, message));
     }
 
-    /** This came from a client; the honest protocol hears it as well. */
-    public void requested(int client, ByteString envelope) {
+    /** This came from a client. Returns whether the honest protocol gets it as well. */
+    public boolean requested(int client, ByteString envelope) {
         seat.envelopes.add(envelope);
         keep(envelope);
         letEach(misbehaviour -> misbehaviour.requested(client, envelope));
+        behaviours.forEach((behaviour, misbehaviour) -> noteIf(!misbehaviour.takesRequests(), behaviour));
+        return behaviours.values().stream().allMatch(Misbehaviour::takesRequests);
     }
 
     /** All that an attacker who has taken over a replica has got: its key, its links, time, and chance to choose by. */
@@ -211,6 +225,9 @@ public final class ByzantineReplica {
 
         /** To a client, by its node, as the answer of the batch that an honest reply is about, if there is one. */
         void answer(int client, ByteString leaf, Optional<SignedReply> honest);
+
+        /** To a client, by its node. */
+        void hint(int client, LeaderHint hint);
 
         /** An envelope to all other replicas, as clients send them. */
         void request(ByteString envelope);

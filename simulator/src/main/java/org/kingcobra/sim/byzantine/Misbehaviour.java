@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.sim.byzantine.ExecutionFaults.FalseReplies;
 import org.kingcobra.sim.byzantine.ExecutionFaults.FalseTime;
 import org.kingcobra.sim.byzantine.LeaderChangeFaults.FalseStopData;
@@ -61,6 +63,10 @@ interface Misbehaviour {
             case CLINGING_LEADER -> new TermFaults.Clinging(seat);
             case USURPER -> new TermFaults.Usurpation(seat);
             case FORGED_LINKS -> new ForgedLinks(seat);
+            case FALSE_HINTS -> new RoutingFaults.FalseHints(seat);
+            case SILENT_REPLIER -> new RoutingFaults.SilentReplier();
+            case UNSIGNED_REPLIES -> new RoutingFaults.UnsignedReplies();
+            case DROPS_REQUESTS -> new RoutingFaults.DroppedRequests();
             case COLLUSION -> Collusion.joined(seat);
         };
     }
@@ -78,6 +84,21 @@ interface Misbehaviour {
     /** What a client is answered, if anything. */
     default Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
         return Optional.of(leaf);
+    }
+
+    /** The reply that carries a true answer. */
+    default SignedReply insteadOfSigned(SignedReply honest) {
+        return honest;
+    }
+
+    /** The leader hint that a client gets, if any. */
+    default Optional<LeaderHint> insteadOfHint(LeaderHint honest) {
+        return Optional.of(honest);
+    }
+
+    /** Whether the honest protocol gets the requests that arrive. */
+    default boolean takesRequests() {
+        return true;
     }
 
     /** What a client is answered outside the order, if anything. */

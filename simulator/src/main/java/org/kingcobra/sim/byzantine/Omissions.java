@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.kernel.SeatSet;
@@ -45,6 +46,11 @@ final class Omissions {
 
         @Override
         public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<LeaderHint> insteadOfHint(LeaderHint honest) {
             return Optional.empty();
         }
 

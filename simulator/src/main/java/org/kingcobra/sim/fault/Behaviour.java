@@ -57,5 +57,13 @@ public enum Behaviour {
     /** Asks for the next regency that it would lead, and proposes in it ahead of its turn. */
     USURPER,
     /** Shows links of the configuration chain that no quorum has signed, and endorses what nobody has proposed. */
-    FORGED_LINKS
+    FORGED_LINKS,
+    /** Sends clients false hints of the leader. As leader it so redirects them. */
+    FALSE_HINTS,
+    /** Takes part in ordering, and sends clients no answer and no hint. */
+    SILENT_REPLIER,
+    /** Sends clients true answers under invalid signatures. */
+    UNSIGNED_REPLIES,
+    /** Drops each request. As leader it orders only the envelopes that followers forward. */
+    DROPS_REQUESTS
 }

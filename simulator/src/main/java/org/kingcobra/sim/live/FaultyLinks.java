@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.MessageCodec;
@@ -159,10 +161,25 @@ final class FaultyLinks implements AutoCloseable {
         @Override
         public void request(int to, ByteString envelope) {
             FaultySeat receiver = seats.get(to);
-            if (receiver != null) {
-                onThread(() -> receiver.faulty.requested(identities.size(), envelope));
+            if (receiver == null) {
+                direct.request(to, envelope);
+            } else {
+                onThread(() -> {
+                    if (receiver.faulty.requested(identities.size(), envelope)) {
+                        direct.request(to, envelope);
+                    }
+                });
             }
-            direct.request(to, envelope);
+        }
+
+        @Override
+        public void notice(int from, Notice notice, Consumer<Notice> client) {
+            FaultySeat sender = seats.get(from);
+            if (sender != null && notice instanceof Notice.Leader leader) {
+                onThread(() -> sender.hints(leader.hint(), client));
+            } else {
+                direct.notice(from, notice, client);
+            }
         }
 
         @Override
@@ -183,6 +200,7 @@ final class FaultyLinks implements AutoCloseable {
         private final RandomStream chance;
         private @Nullable Tapped links;
         private @Nullable Consumer<SignedReply> client;
+        private @Nullable Consumer<Notice> hintedClient;
         private long said;
 
         FaultySeat(int seat) {
@@ -218,6 +236,20 @@ final class FaultyLinks implements AutoCloseable {
         void answers(SignedReply honest, Consumer<SignedReply> to) {
             client = to;
             faulty.answer(identities.size(), honest);
+        }
+
+        void hints(LeaderHint honest, Consumer<Notice> to) {
+            hintedClient = to;
+            faulty.hint(identities.size(), honest);
+        }
+
+        @Override
+        public void hint(int node, LeaderHint hint) {
+            Consumer<Notice> to = hintedClient;
+            if (to != null) {
+                said++;
+                to.accept(new Notice.Leader(hint));
+            }
         }
 
         @Override

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.order.Certificate;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -117,6 +118,9 @@ final class Alone implements Place {
 
     @Override
     public void answer(int client, ByteString leaf, Optional<SignedReply> honest) {}
+
+    @Override
+    public void hint(int client, LeaderHint hint) {}
 
     @Override
     public void request(ByteString envelope) {}

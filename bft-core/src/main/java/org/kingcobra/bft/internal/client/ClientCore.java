@@ -5,13 +5,16 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
@@ -23,6 +26,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.order.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -32,7 +36,7 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * One client of a group: gathers operations into signed envelopes, repeats what is unanswered, believes what f+1 replicas have signed,
+ * One client of a group: gathers operations into signed envelopes, repeats what is unanswered, believes f+1 equal answers,
  * and finds replicas that answer wrongly. The shell performs the {@link #takeEffects() effects} after each call. Equal calls give
  * equal effects. One thread at a time.
  *
@@ -48,6 +52,12 @@ public final class ClientCore<C> {
     /** An accusation holds the whole false reply up to this size, so that people can read it. */
     private static final int ACCUSED_REPLY_BYTES_MAX = 4 << 10;
 
+    /** One envelope in this many is audited: all replicas answer, and each signature is checked. */
+    static final int ENVELOPES_PER_AUDIT = 64;
+
+    /** An envelope is also audited if none was for this long, so a client with few operations finds faulty replicas too. */
+    static final long AUDIT_MICROS = 4_000_000;
+
     /**
      * How operations are gathered, and how long an answer may take.
      *
@@ -57,6 +67,8 @@ public final class ClientCore<C> {
      * @param retryMicros how long until an unanswered envelope is repeated for the first time
      * @param timeoutMicros how long until the outcome of an unanswered operation is open
      * @param readMicros how long until an unordered read is repeated; 0 orders every read
+     * @param routes whether small envelopes go to the leader alone (rule 23). Otherwise all go to every replica
+     * @param verifiesAll whether an answer counts only after its signature is checked
      */
     public record Settings(
             int envelopesInFlight,
@@ -64,7 +76,9 @@ public final class ClientCore<C> {
             int envelopeBytes,
             long retryMicros,
             long timeoutMicros,
-            long readMicros) {}
+            long readMicros,
+            boolean routes,
+            boolean verifiesAll) {}
 
     /** What the client needs from outside. */
     public interface ClientIo<C> {
@@ -78,6 +92,12 @@ public final class ClientCore<C> {
 
         /** Checks a reply against the replicas' keys. */
         Decoded<Verified> verify(SignedReply reply);
+
+        /** Whether there is a link to the replica, as far as the shell knows. */
+        boolean isLinked(int replica);
+
+        /** A number from 0 to {@code bound - 1} that no replica can predict. */
+        int draw(int bound);
 
         /** What may be kept of envelopes that were answered or given up, in bytes. */
         long pastBytesMax();
@@ -101,6 +121,7 @@ public final class ClientCore<C> {
     private final InFlight<C> sent = new InFlight<>();
     private final UnorderedReads<C> reads;
     private final Backoff<C> backoff;
+    private final ReplicaChoice choice;
     private final List<ClientEffect<C>> effects = new ArrayList<>();
     /** By the number of the operation. */
     private final TreeMap<Long, ReceiptCollector<C>> receipts = new TreeMap<>();
@@ -108,12 +129,19 @@ public final class ClientCore<C> {
     /** When each key was last accused of each kind of fault. So proof that the group refuses blocks no other kind. */
     private final Table<ClientId, ReplicaFault.Kind, Long> accusedMicros = TreeBasedTable.create();
 
+    /** The key whose signature has last come on each replica's link. */
+    private final Map<Integer, ClientId> linkKeys = new TreeMap<>();
+
+    private long nextAuditMicros = Long.MIN_VALUE;
     private boolean hasEnded;
     /** Whether the group has forgotten this client: it goes on with a fresh number once nothing is in flight. */
     private boolean forgotten;
 
     /** Positive if one of the last envelopes was full: how many partial ones may follow until that is forgotten. */
     private int bulkEnvelopesLeft;
+
+    /** Positive if one of the last envelopes was large: how many small ones may follow until that is forgotten. */
+    private int smallUntilRouted;
 
     private long lastPartial;
     private Configuration configuration;
@@ -131,6 +159,7 @@ public final class ClientCore<C> {
         this.configuration = io.configuration();
         this.reads = new UnorderedReads<>(configuration, settings.readMicros(), queue, effects::add);
         this.backoff = new Backoff<>(configuration.size(), settings, effects::add);
+        this.choice = new ReplicaChoice(self, configuration, settings.retryMicros(), io::isLinked);
     }
 
     public ClientInstance instance() {
@@ -249,7 +278,7 @@ public final class ClientCore<C> {
             }
             bulkEnvelopesLeft = isFull ? settings.envelopesInFlight() : Math.max(0, bulkEnvelopesLeft - 1);
             lastPartial = isFull ? lastPartial : first;
-            send(first, operations, nowMicros);
+            send(first, operations, nowMicros, nowMicros);
         }
     }
 
@@ -261,7 +290,8 @@ public final class ClientCore<C> {
             configuration = newest;
             reads.follow(newest);
             backoff.follow(newest.size());
-            sent.forEachInFlight(envelope -> effects.add(new ClientEffect.Repeat<>(envelope.bytes())));
+            choice.follow(newest);
+            sent.forEachInFlight(this::repeat);
         }
         return isNew;
     }
@@ -275,19 +305,110 @@ public final class ClientCore<C> {
         return sent.isEmpty() ? queue.goOnFrom(io.freshOperation()) : queue.nextNumber();
     }
 
-    private void send(long first, List<Asked<C>> asked, long sentMicros) {
+    private void send(long first, List<Asked<C>> asked, long sentMicros, long nowMicros) {
         List<RequestedOperation> operations = Lists.transform(asked, Asked::operation);
         long floor = sent.floor(first);
-        ByteString bytes = signer.sign(first, floor, operations);
+        boolean isOpenAudit = nowMicros >= nextAuditMicros || asked.get(0).wantsReceipt();
+        // The rest of an envelope keeps that envelope's time, so it would seem late at the leader.
+        Optional<Routing> routing = route(asked, isOpenAudit || sentMicros < nowMicros, nowMicros);
+        ByteString bytes = signer.sign(first, floor, operations, routing);
 
-        ReplyCollector collector = ReplyCollector.ofReplies(io::configuration, io::verify);
+        ReplyCollector collector = ReplyCollector.ofReplies(io::configuration, this::verify, this::trustsLink);
+        if (isOpenAudit || io.draw(ENVELOPES_PER_AUDIT) == 0) { // Nothing in the envelope shows a drawn audit.
+            collector.audit();
+            nextAuditMicros = nowMicros + AUDIT_MICROS;
+        }
         OutgoingEnvelope<C> outgoing = new OutgoingEnvelope<>(bytes, first, asked, collector);
+        outgoing.setRouting(routing);
         outgoing.sendingAt(sentMicros, settings.retryMicros());
         sent.put(outgoing);
         if (asked.get(0).wantsReceipt()) {
             receipts.put(first, new ReceiptCollector<>(bytes, asked.get(0).caller(), io));
         }
-        effects.add(new ClientEffect.Send<>(bytes, first, floor, operations));
+        OptionalInt leader = OptionalInt.empty();
+        if (routing.filter(Routing::isToLeader).isPresent()) {
+            sent.sentToLeader(outgoing);
+            leader = OptionalInt.of(choice.leader());
+        }
+        effects.add(new ClientEffect.Send<>(bytes, first, floor, operations, leader));
+    }
+
+    /** After a large envelope, a few small ones go to all as well, so that their batches can be proposed by digests. */
+    private Optional<Routing> route(List<Asked<C>> asked, boolean needsAll, long nowMicros) {
+        long bytes = 0;
+        for (Asked<C> operation : asked) {
+            bytes += OperationQueue.bytes(operation);
+        }
+        boolean isLarge = bytes > Routing.OPERATION_BYTES_MAX;
+        smallUntilRouted = isLarge ? settings.envelopesInFlight() : Math.max(0, smallUntilRouted - 1);
+        if (!settings.routes() || isLarge) {
+            return Optional.empty();
+        }
+        return Optional.of(needsAll || smallUntilRouted > 0 ? choice.toAll() : choice.next(nowMicros));
+    }
+
+    private Decoded<Verified> verify(SignedReply reply) {
+        Decoded<Verified> checked = io.verify(reply);
+        checked.toOptional()
+                .map(Verified::replica)
+                .ifPresent(replica -> io.configuration().key(replica).ifPresent(key -> linkKeys.put(replica, key)));
+        return checked;
+    }
+
+    /** Answers of a replaced key may still arrive under its replica id. So a link is trusted once the present key has signed. */
+    private boolean trustsLink(int replica) {
+        return !settings.verifiesAll()
+                && io.configuration()
+                        .key(replica)
+                        .filter(key -> key.equals(linkKeys.get(replica)))
+                        .isPresent();
+    }
+
+    private void repeat(OutgoingEnvelope<C> envelope) {
+        var unused = sent.sentToAll(envelope);
+        effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
+    }
+
+    /** Sends an envelope that only the leader has got to each replica whose answer is missing. All of them answer. */
+    private void askAll(OutgoingEnvelope<C> envelope) {
+        if (sent.sentToAll(envelope)) {
+            for (int replica : configuration.voters()) {
+                if (!envelope.collector().holdsAnswerOf(replica)) {
+                    effects.add(new ClientEffect.Resend<>(replica, envelope.bytes()));
+                }
+            }
+        }
+    }
+
+    private void askAllIf(Predicate<OutgoingEnvelope<C>> condition) {
+        sent.atLeaderOnly().stream().filter(condition).toList().forEach(this::askAll);
+    }
+
+    /** On a wait that has ended: ask all. If any replica has answered, the named ones that have not are slow. */
+    private void endWaits(long nowMicros) {
+        while (nextWaitEndMicros() <= nowMicros) {
+            OutgoingEnvelope<C> envelope = sent.atLeaderOnly().iterator().next();
+            if (envelope.firstAnswerMicros().isEmpty()) {
+                choice.onMiss(envelope.sentMicros(), nowMicros);
+            } else {
+                configuration.voters().stream()
+                        .filter(replica -> isAwaited(envelope, replica))
+                        .forEach(replica -> choice.passOver(replica, nowMicros));
+            }
+            askAll(envelope);
+        }
+    }
+
+    private boolean isAwaited(OutgoingEnvelope<C> envelope, int replica) {
+        return sent.isAtLeaderOnly(envelope)
+                && envelope.names(replica)
+                && !envelope.collector().hasHeard(replica);
+    }
+
+    private long nextWaitEndMicros() {
+        return sent.atLeaderOnly().isEmpty()
+                ? Long.MAX_VALUE
+                : sent.atLeaderOnly().iterator().next().sentMicros() + choice.waitMicros();
     }
 
     /** The answer in a leaf, if it holds one. Equal leaves for one envelope are parsed once. */
@@ -313,16 +434,16 @@ public final class ClientCore<C> {
         }
         Optional<ClientEffect<C>> outcome = Optional.empty();
         if (envelope.isPresent()) {
-            ReplyCollector collector = envelope.get().collector();
-            if (collector.add(replica, reply) || collector.isHopeless()) {
-                outcome = Optional.of(finish(envelope.get()));
-            }
+            outcome = collect(envelope.get(), replica, reply, nowMicros);
         } else {
             sent.addLate(first, replica, reply);
         }
-        // before the outcome, so that who has the reply finds the faults
+        sent.answered(first)
+                .ifPresent(done -> done.collector().dissenters().forEach(other -> choice.passOver(other, nowMicros)));
+        // The faults come before the outcome, so that a caller that has the reply finds them.
         for (ReplicaFault fault : sent.faults(operation(first))) {
             effects.add(new ClientEffect.Blame<>(fault));
+            choice.passOver(fault.replica(), nowMicros);
             addAccusation(fault, nowMicros);
         }
         outcome.ifPresent(effects::add);
@@ -332,6 +453,28 @@ public final class ClientCore<C> {
         }
         sent.forgetIfSettled(first);
         flush(nowMicros);
+    }
+
+    /** Takes an answer to an awaited envelope, and returns the outcome if there is one now. */
+    private Optional<ClientEffect<C>> collect(
+            OutgoingEnvelope<C> envelope, int replica, SignedReply reply, long nowMicros) {
+        ReplyCollector collector = envelope.collector();
+        long afterFirstMicros = envelope.answeredAt(nowMicros);
+        if (isAwaited(envelope, replica)) {
+            choice.onAnswer(replica, afterFirstMicros, nowMicros);
+        }
+        boolean isDone = collector.add(replica, reply) || collector.isHopeless();
+        if (isDone && sent.isAtLeaderOnly(envelope)) {
+            choice.onServed();
+        }
+        if (collector.isDisputed() || (isDone && collector.isAudited())) {
+            askAll(envelope);
+        }
+        if (!isDone) {
+            return Optional.empty();
+        }
+        choice.onRoundTrip(Math.max(0, nowMicros - afterFirstMicros - envelope.sentMicros()));
+        return Optional.of(finish(envelope, nowMicros));
     }
 
     /** Submits a fault that the shell has found in a reply or an event, if that is proof (rule 20). */
@@ -377,8 +520,23 @@ public final class ClientCore<C> {
         } else if (notice instanceof Notice.Busy busy && busy.client().equals(self)) {
             sent.awaited(busy.firstOperation())
                     .filter(envelope -> !envelope.isOverdue())
-                    .ifPresent(envelope -> backoff.refused(envelope, replica, busy.reason(), nextNumber(), nowMicros));
+                    .ifPresent(envelope -> refused(envelope, replica, busy.reason(), nowMicros));
+        } else if (notice instanceof Notice.Leader leader && choice.onHint(replica, leader.hint())) {
+            askAllIf(envelope -> !envelope.wentTo(choice.leader()));
         }
+    }
+
+    /** The leader's BUSY alone proves no overload, and it may be censoring. So the others get the envelope. */
+    private void refused(OutgoingEnvelope<C> envelope, int replica, String reason, long nowMicros) {
+        backoff.refused(envelope, replica, reason, nextNumber(), nowMicros);
+        if (envelope.wentTo(replica)) {
+            askAll(envelope);
+        }
+    }
+
+    /** On a closed link: ask all for each envelope that depends on that replica. */
+    public void unlinked(int replica) {
+        askAllIf(envelope -> envelope.wentTo(replica) || isAwaited(envelope, replica));
     }
 
     /** On a new link to a replica: send it what is in flight. */
@@ -386,7 +544,7 @@ public final class ClientCore<C> {
         sent.forEachInFlight(envelope -> effects.add(new ClientEffect.Resend<>(replica, envelope.bytes())));
     }
 
-    private ClientEffect<C> finish(OutgoingEnvelope<C> envelope) {
+    private ClientEffect<C> finish(OutgoingEnvelope<C> envelope, long nowMicros) {
         List<Asked<C>> asked = envelope.operations();
         Optional<ByteString> leaf = envelope.collector().accepted();
         List<Reply> replies = leaf.flatMap(envelope.collector()::parse)
@@ -406,7 +564,7 @@ public final class ClientCore<C> {
             return new ClientEffect.Undecided<>(operation(first), callers);
         }
         if (replies.size() < asked.size()) { // the others found no room in the answer
-            send(first + replies.size(), asked.subList(replies.size(), asked.size()), envelope.sentMicros());
+            send(first + replies.size(), asked.subList(replies.size(), asked.size()), envelope.sentMicros(), nowMicros);
         }
         return new ClientEffect.Answered<>(
                 operation(first), callers.subList(0, replies.size()), replies, leaf.orElseThrow());
@@ -421,22 +579,24 @@ public final class ClientCore<C> {
         return Math.min(nextShortWakeMicros(), sent.nextWakeMicros(settings.timeoutMicros()));
     }
 
-    /** As {@link #nextWakeMicros}, for reads and BUSY alone. A shell that ticks periodically needs only this. */
+    /** As {@link #nextWakeMicros}, for reads, BUSY and the named replicas. A shell that ticks periodically needs only this. */
     public long nextShortWakeMicros() {
-        return Math.min(backoff.nextWakeMicros(), reads.nextWakeMicros());
+        return Longs.min(backoff.nextWakeMicros(), reads.nextWakeMicros(), nextWaitEndMicros());
     }
 
     /** Repeats what is unanswered, and gives up what has waited too long. */
     public void tick(long nowMicros) {
         sent.forEachInFlight(envelope -> {
             if (sent.takeTimeout(envelope, nowMicros, settings.timeoutMicros())) {
+                askAll(envelope);
                 List<C> callers = envelope.giveUp(caller -> io.successor(caller, false));
                 effects.add(new ClientEffect.Overdue<>(
                         operation(envelope.firstOperation()), callers, backoff.forget(envelope)));
             } else if (envelope.takeRetry(nowMicros, RETRY_GROWTH_MAX * settings.retryMicros())) {
-                effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
+                repeat(envelope);
             }
         });
+        endWaits(nowMicros);
         backoff.tick(nowMicros);
         reads.tick(nowMicros);
         sent.forgetBeyond(io.pastBytesMax());

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.client;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.OptionalInt;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -15,14 +16,19 @@ import org.kingcobra.bft.internal.wire.SignedReply;
  * @param <C> who waits for an operation
  */
 public sealed interface ClientEffect<C> {
-    /** A new envelope goes to every replica. */
-    record Send<C>(ByteString envelope, long firstOperation, long floor, List<RequestedOperation> operations)
+    /** A new envelope goes to the leader, or to every replica if no leader is given. */
+    record Send<C>(
+            ByteString envelope,
+            long firstOperation,
+            long floor,
+            List<RequestedOperation> operations,
+            OptionalInt leader)
             implements ClientEffect<C> {}
 
     /** An unanswered envelope goes to every replica again. */
     record Repeat<C>(ByteString envelope) implements ClientEffect<C> {}
 
-    /** An envelope goes again to one replica that answered BUSY. */
+    /** An envelope goes to one replica that has answered BUSY, may lack it, or is now asked for its answer. */
     record Resend<C>(int replica, ByteString envelope) implements ClientEffect<C> {}
 
     /** f+1 replicas answered BUSY to one envelope, so the client now sends less. */
@@ -35,11 +41,11 @@ public sealed interface ClientEffect<C> {
     record ReadDone<C>(C caller, Reply reply) implements ClientEffect<C> {}
 
     /**
-     * f+1 replicas have signed what operations came to.
+     * f+1 replicas have given the same results of operations.
      *
      * @param first the first of them; the others have the numbers that follow
      * @param callers who waits for them, one for each reply
-     * @param leaf what was signed
+     * @param leaf their answer
      */
     record Answered<C>(OperationId first, List<C> callers, List<Reply> replies, ByteString leaf)
             implements ClientEffect<C> {

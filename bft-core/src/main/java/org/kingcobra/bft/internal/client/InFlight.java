@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -19,27 +20,31 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
+import org.kingcobra.bft.internal.order.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Limits;
 
 /** A client's envelopes that left: awaited, given up but still good for a retry, or answered. */
 final class InFlight<C> {
     /**
-     * An envelope that needs no further answer, kept until every replica has answered, since a late answer may prove a replica faulty.
+     * An envelope that needs no further answer, kept until every replica that was asked has answered, since a late answer may prove a replica faulty.
      *
      * @param replies none where replicas do not agree
      * @param mayBeAskedFor whether somebody who was told nothing may ask again
+     * @param awaitsAll whether all replicas were asked
      * @param bytes what it takes once every replica has answered: the leaf of each, and what was read from one
      */
-    record Answered(ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor, long bytes) {
+    record Answered(
+            ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor, boolean awaitsAll, long bytes) {
         private static final int ANSWER_OVERHEAD_BYTES = 1_024;
         private static final int REPLY_OVERHEAD_BYTES = 64;
 
-        private static Answered of(ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor) {
+        private static Answered of(
+                ReplyCollector collector, List<Reply> replies, boolean mayBeAskedFor, boolean awaitsAll) {
             long leaf = collector.accepted().map(bytes -> (long) bytes.size()).orElse(0L);
             long bytes = Math.max(collector.bytes(), (collector.replicas() + 1) * (leaf + ANSWER_OVERHEAD_BYTES))
                     + (long) REPLY_OVERHEAD_BYTES * replies.size();
-            return new Answered(collector, ImmutableList.copyOf(replies), mayBeAskedFor, bytes);
+            return new Answered(collector, ImmutableList.copyOf(replies), mayBeAskedFor, awaitsAll, bytes);
         }
     }
 
@@ -48,6 +53,9 @@ final class InFlight<C> {
 
     private final TreeMap<Long, OutgoingEnvelope<C>> awaited = new TreeMap<>();
     private final TreeMap<Long, Answered> answered = new TreeMap<>();
+
+    /** The envelopes in flight that only the leader has got. */
+    private final TreeMap<Long, OutgoingEnvelope<C>> atLeaderOnly = new TreeMap<>();
 
     /** The first operations of the envelopes that were answered last, oldest first. */
     private final ArrayDeque<Long> recent = new ArrayDeque<>();
@@ -67,6 +75,24 @@ final class InFlight<C> {
     void put(OutgoingEnvelope<C> envelope) {
         inFlight++;
         awaited.put(envelope.firstOperation(), envelope);
+    }
+
+    void sentToLeader(OutgoingEnvelope<C> envelope) {
+        atLeaderOnly.put(envelope.firstOperation(), envelope);
+    }
+
+    /** Returns whether only the leader had got the envelope before. */
+    boolean sentToAll(OutgoingEnvelope<C> envelope) {
+        return atLeaderOnly.remove(envelope.firstOperation()) != null;
+    }
+
+    boolean isAtLeaderOnly(OutgoingEnvelope<C> envelope) {
+        return atLeaderOnly.containsKey(envelope.firstOperation());
+    }
+
+    /** The envelopes that only the leader has got, lowest first, as a view. */
+    Collection<OutgoingEnvelope<C>> atLeaderOnly() {
+        return Collections.unmodifiableCollection(atLeaderOnly.values());
     }
 
     boolean isEmpty() {
@@ -148,7 +174,10 @@ final class InFlight<C> {
         boolean mayBeAskedFor = envelope.isAbandoned() || hasExpired;
         inFlight -= envelope.isOverdue() ? 0 : 1;
         awaited.remove(envelope.firstOperation());
-        keep(envelope.firstOperation(), Answered.of(envelope.collector(), replies, mayBeAskedFor));
+        keep(
+                envelope.firstOperation(),
+                Answered.of(envelope.collector(), replies, mayBeAskedFor, !isAtLeaderOnly(envelope)));
+        atLeaderOnly.remove(envelope.firstOperation());
         recent.add(envelope.firstOperation());
         if (recent.size() > LATE_ENVELOPES_MAX) {
             forgetIf(recent.remove(), answer -> !answer.mayBeAskedFor());
@@ -159,7 +188,7 @@ final class InFlight<C> {
     void addLate(long firstOperation, int replica, SignedReply reply) {
         answered(firstOperation).ifPresent(late -> {
             late.collector().add(replica, reply);
-            keep(firstOperation, Answered.of(late.collector(), late.replies(), late.mayBeAskedFor()));
+            keep(firstOperation, Answered.of(late.collector(), late.replies(), late.mayBeAskedFor(), late.awaitsAll()));
         });
     }
 
@@ -199,7 +228,9 @@ final class InFlight<C> {
 
     /** Forgets an envelope of which nothing more can be learned. */
     void forgetIfSettled(long firstOperation) {
-        forgetIf(firstOperation, answer -> answer.collector().hasHeardAll() && !answer.mayBeAskedFor());
+        forgetIf(
+                firstOperation,
+                answer -> (!answer.awaitsAll() || answer.collector().hasHeardAll()) && !answer.mayBeAskedFor());
     }
 
     void forEachInFlight(Consumer<OutgoingEnvelope<C>> visitor) {
@@ -239,6 +270,7 @@ final class InFlight<C> {
                 .forEach(envelope ->
                         envelope.operations().stream().map(Asked::caller).forEach(all::add));
         awaited.clear();
+        atLeaderOnly.clear();
         inFlight = 0;
         return all;
     }
@@ -257,6 +289,8 @@ final class InFlight<C> {
         private long retryMicros;
         private boolean overdue;
         private boolean abandoned;
+        private Optional<Routing> routing = Optional.empty();
+        private OptionalLong firstAnswerMicros = OptionalLong.empty();
 
         OutgoingEnvelope(ByteString bytes, long firstOperation, List<Asked<C>> operations, ReplyCollector collector) {
             this.bytes = bytes;
@@ -277,9 +311,35 @@ final class InFlight<C> {
             return collector;
         }
 
+        void setRouting(Optional<Routing> signed) {
+            routing = signed;
+        }
+
+        /** Whether the replica is the leader to which it went alone. */
+        boolean wentTo(int replica) {
+            return routing.filter(route -> route.isToLeader() && route.leader() == replica)
+                    .isPresent();
+        }
+
+        /** Whether the replica answers without being asked again. */
+        boolean names(int replica) {
+            return routing.isEmpty() || routing.get().names(replica);
+        }
+
+        /** Notes an answer, and returns how long after the first one it has come, in microseconds. */
+        long answeredAt(long nowMicros) {
+            firstAnswerMicros = OptionalLong.of(firstAnswerMicros.orElse(nowMicros));
+            return nowMicros - firstAnswerMicros.getAsLong();
+        }
+
+        OptionalLong firstAnswerMicros() {
+            return firstAnswerMicros;
+        }
+
         /** Starts to wait for its answer, for the first time or again. */
         void sendingAt(long nowMicros, long firstRetryMicros) {
             sentMicros = nowMicros;
+            firstAnswerMicros = OptionalLong.empty();
             retryMicros = firstRetryMicros;
             nextRetryMicros = nowMicros + firstRetryMicros;
             overdue = false;

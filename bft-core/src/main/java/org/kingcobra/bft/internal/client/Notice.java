@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.Optional;
 import org.kingcobra.bft.internal.order.FastRead;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
@@ -14,6 +15,9 @@ import org.kingcobra.bft.model.Wire;
 public sealed interface Notice {
     /** The answer to the client's unordered read with this number. */
     record ReadReply(long number, FastRead.Answer answer) implements Notice {}
+
+    /** The replica takes another one for the leader than the client does, or has just lost the lead. */
+    record Leader(LeaderHint hint) implements Notice {}
 
     /** The replica has no room for an envelope now. */
     record Busy(ClientInstance client, long firstOperation, String reason) implements Notice {

@@ -89,7 +89,7 @@ final class OperationQueue<C> {
         return taken;
     }
 
-    private static int bytes(Asked<?> operation) {
+    static int bytes(Asked<?> operation) {
         return operation.operation().payload().size() + Limits.OPERATION_OVERHEAD_BYTES;
     }
 

@@ -1,7 +1,9 @@
 package org.kingcobra.bft.internal.client;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,7 @@ public final class ReceivedAnswers {
 
     private final Function<SignedReply, Decoded<Verified>> verify;
     private final Map<Integer, List<ReplicaAnswer>> byReplica = new TreeMap<>();
+    private boolean hasDropped;
 
     ReceivedAnswers(Function<SignedReply, Decoded<Verified>> verify) {
         this.verify = verify;
@@ -119,13 +122,37 @@ public final class ReceivedAnswers {
         return true;
     }
 
+    /** Whether two answers differ in their leaf, or in what they say of a batch. */
+    boolean differ() {
+        ByteString common = null;
+        for (List<ReplicaAnswer> own : byReplica.values()) {
+            for (ReplicaAnswer answer : own) {
+                if (common != null && !common.equals(answer.leaf())) {
+                    return true;
+                }
+                common = answer.leaf();
+            }
+        }
+        return !areAtOnePosition();
+    }
+
+    /** Whether an answer was dropped for its signature. */
+    boolean hasDropped() {
+        return hasDropped;
+    }
+
+    /** The replicas that have sent anything, also those whose answers were dropped. */
+    Set<Integer> heard() {
+        return Collections.unmodifiableSet(byReplica.keySet());
+    }
+
     /** Checks the signatures that were not checked before; what is not signed by its replica was never said. */
     void verify(Predicate<ReplicaAnswer> which) {
         for (List<ReplicaAnswer> own : byReplica.values()) {
             own.replaceAll(answer -> answer.verified() || !which.test(answer) || !isSigned(answer)
                     ? answer
                     : new ReplicaAnswer(answer.replica(), answer.reply(), answer.position(), true));
-            own.removeIf(answer -> which.test(answer) && !answer.verified());
+            hasDropped |= own.removeIf(answer -> which.test(answer) && !answer.verified());
         }
     }
 

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.OperationId;
@@ -23,22 +25,29 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Gathers replicas' signed answers to one question until f+1 of them agree, and finds those that contradict. Signatures are
- * checked only where they matter: among answers that could win, and where replicas tell different things. Pure.
+ * Gathers replicas' signed answers to one question until f+1 of them agree, and finds those that contradict. Equal
+ * answers are believed by their links. Signatures are checked where answers differ, where a link is not trusted, and in an audit. Pure.
  */
 public final class ReplyCollector {
     private final Supplier<Configuration> newest;
     private Configuration configuration;
     private GroupSize size;
     private final boolean sequenceMatters;
+    private final IntPredicate trustsLink;
     private final ReceivedAnswers answers;
     private final Contradictions contradictions;
     private Optional<ReplicaAnswer> accepted = Optional.empty();
     private ByteString parsedLeaf = ByteString.EMPTY;
     private Optional<EnvelopeAnswer> parsed = Optional.empty();
+    private boolean isAudited;
+    private boolean isDisputed;
 
     private ReplyCollector(
-            Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify, boolean sequenceMatters) {
+            Supplier<Configuration> newest,
+            Function<SignedReply, Decoded<Verified>> verify,
+            boolean sequenceMatters,
+            IntPredicate trustsLink) {
+        this.trustsLink = trustsLink;
         this.newest = newest;
         this.configuration = newest.get();
         this.size = configuration.size();
@@ -47,16 +56,55 @@ public final class ReplyCollector {
         this.contradictions = new Contradictions(size, answers);
     }
 
-    /** For answers to an envelope: equal ones agree wherever the envelope, or a copy of it, was ordered. */
+    /**
+     * For answers to an envelope: equal ones agree wherever the envelope, or a copy of it, was ordered.
+     *
+     * @param trustsLink whether an answer on a replica's link needs no signature check, as long as all answers are equal
+     */
     public static ReplyCollector ofReplies(
-            Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify) {
-        return new ReplyCollector(newest, verify, false);
+            Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify, IntPredicate trustsLink) {
+        return new ReplyCollector(newest, verify, false, trustsLink);
     }
 
     /** For copies of an event, which happens at one sequence: the copies must agree on that as well. */
     public static ReplyCollector ofEvents(
             Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify) {
-        return new ReplyCollector(newest, verify, true);
+        return new ReplyCollector(newest, verify, true, replica -> false);
+    }
+
+    /** Checks the signature of every answer from now on, also of late ones. */
+    void audit() {
+        isAudited = true;
+    }
+
+    boolean isAudited() {
+        return isAudited;
+    }
+
+    /** Whether answers have differed, or one was not signed by its sender. */
+    boolean isDisputed() {
+        return isDisputed;
+    }
+
+    /** Whether the replica has sent any answer. */
+    boolean hasHeard(int replica) {
+        return answers.heard().contains(replica);
+    }
+
+    /** Whether the replica has sent an answer that still counts. */
+    boolean holdsAnswerOf(int replica) {
+        return answers.countSenders(answer -> answer.replica() == replica) > 0;
+    }
+
+    /** The replicas that have answered, but not with the accepted leaf or not with their signature. */
+    Set<Integer> dissenters() {
+        return isDisputed && accepted.isPresent()
+                ? Sets.difference(
+                                answers.heard(),
+                                answers.senders(answer -> answer.leaf()
+                                        .equals(accepted.orElseThrow().leaf())))
+                        .immutableCopy()
+                : Set.of();
     }
 
     /** Correct replicas send equal leaves, so the last one parsed is remembered. */
@@ -78,7 +126,7 @@ public final class ReplyCollector {
         return answers.bytes();
     }
 
-    /** The leaf that f+1 replicas signed. */
+    /** The leaf that f+1 replicas have sent. */
     public Optional<ByteString> accepted() {
         return accepted.map(ReplicaAnswer::leaf);
     }
@@ -98,14 +146,17 @@ public final class ReplyCollector {
             return false;
         }
         Optional<ReplicaAnswer> news = answers.add(replica, reply);
-        if (accepted.isPresent()
-                || news.isEmpty()
-                || !isSupported(news.get(), size.oneCorrect())
-                || parse(reply.getLeaf()).filter(EnvelopeAnswer::settlesNothing).isPresent()) {
-            return false;
+        if (isAudited) {
+            answers.verify(any -> true);
         }
-        accepted = news;
-        return true;
+        isDisputed = isDisputed || answers.differ();
+        boolean isAccepted = accepted.isEmpty()
+                && news.isPresent()
+                && isSupported(news.get(), size.oneCorrect())
+                && parse(reply.getLeaf()).filter(EnvelopeAnswer::settlesNothing).isEmpty();
+        isDisputed |= answers.hasDropped();
+        accepted = isAccepted ? news : accepted;
+        return isAccepted;
     }
 
     /** On a newer configuration: drop the answers of keys that no longer vote, and use its f. */
@@ -134,7 +185,7 @@ public final class ReplyCollector {
         if (accepted.isPresent() || !hasHeardAll()) {
             return false;
         }
-        answers.verify(any -> true); // A link may have damaged some.
+        answers.verify(any -> true); // A replica that has signed badly may still answer.
         return answers.countSenders(ReplyCollector::isForGood) == size.n();
     }
 
@@ -156,7 +207,7 @@ public final class ReplyCollector {
         if (answers.countSenders(agrees) < replicas) {
             return false;
         }
-        answers.verify(agrees);
+        answers.verify(agrees.and(other -> isDisputed || !trustsLink.test(other.replica())));
         return answers.countSenders(agrees) >= replicas;
     }
 

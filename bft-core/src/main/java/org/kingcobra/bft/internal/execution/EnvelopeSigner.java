@@ -2,7 +2,9 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.order.Routing;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
@@ -28,12 +30,19 @@ public final class EnvelopeSigner {
 
     /** Signs operations with consecutive numbers; the bytes are what replicas order. */
     public ByteString sign(long firstOperation, long floor, List<RequestedOperation> operations) {
+        return sign(firstOperation, floor, operations, Optional.empty());
+    }
+
+    /** As the other, and also signs how the envelope travels. */
+    public ByteString sign(
+            long firstOperation, long floor, List<RequestedOperation> operations, Optional<Routing> routing) {
         EnvelopeBody.Builder body = EnvelopeBody.newBuilder()
                 .setGroup(group.bytes())
                 .setClient(identity.id().key())
                 .setFirstOperation(firstOperation)
                 .setFloor(floor)
                 .setInstance(instance);
+        routing.ifPresent(route -> body.setLeader(route.leader()).setRepliers(route.repliers()));
         for (RequestedOperation operation : operations) {
             body.addOperations(
                     Operation.newBuilder().setService(operation.service()).setPayload(operation.payload()));

@@ -27,6 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
@@ -45,6 +46,8 @@ public final class Connection {
 
     /** The frames that a monitor may send at once. It gets one more with each tick. */
     static final int MONITOR_FRAMES = 64;
+
+    private static final LongAdder FRAMES_SENT = new LongAdder();
 
     /** How long a refused connection stays open, unread. */
     private static final int LINGER_MILLIS = 1_000;
@@ -183,12 +186,18 @@ public final class Connection {
         silentTicks = 0;
     }
 
+    /** How many frames all connections of this JVM have queued. */
+    public static long framesSent() {
+        return FRAMES_SENT.sum();
+    }
+
     /** Queues a frame and never blocks. If the other side does not read, the connection is closed. */
     public void send(FrameKind kind, ByteString payload) {
         if (isOpen()) {
             Packet packet = new Packet(kind, payload);
             hold(packet.heldBytes());
             queue.add(packet);
+            FRAMES_SENT.increment();
             if (!isDraining.getAndSet(true)) {
                 transport.threads.execute(this::drain);
             }

@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.order.Timers.LeaderTimeout;
 final class FailureDetector {
     private static final long NEVER = Long.MAX_VALUE;
     private static final int PINGS_PER_TIMEOUT = 4;
+    private static final int PROMPTED_PINGS_PER_TIMEOUT = 16;
     private static final int DOUBLINGS_MAX = 4;
 
     /** One doubling of a ping timeout lasts this many leader timeouts, and a round of terms: only the leader is pinged. */
@@ -59,6 +60,9 @@ final class FailureDetector {
     private long repeatMicros = Long.MIN_VALUE;
     private boolean isLeaderLate;
 
+    /** Whether a client has turned to this replica since the leader's last sign of life, or the last PING. */
+    private boolean isPrompted;
+
     FailureDetector(OrderState state, LeaderTimeout timeout, LeaderChange leaderChange, LeaderTerm term) {
         this.term = term;
         this.state = state;
@@ -90,6 +94,12 @@ final class FailureDetector {
     private void onProgress() {
         quietSinceMicros = state.nowMicros;
         pongDueMicros = NEVER;
+        isPrompted = false;
+    }
+
+    /** On an envelope that went to the leader alone at first: its client has waited already, so the first PING does not. */
+    void onPrompt() {
+        isPrompted = pongDueMicros == NEVER;
     }
 
     void onLink(int seat, boolean isOpen) {
@@ -270,15 +280,19 @@ final class FailureDetector {
             pongDueMicros += lateMicros;
         }
         quietSinceMicros = state.nowMicros;
+        isPrompted = false;
         state.send(leader, new Message.Ping(state.instances.executed()));
     }
 
     /** A replica that waits for nothing sends no PING. */
     private long pingAtMicros(long sinceMicros) {
-        return sinceMicros != NEVER && takesHints(sinceMicros)
-                ? Math.max(sinceMicros, quietSinceMicros)
-                        + Math.max(1, state.settings.pingTimeoutMicros() / PINGS_PER_TIMEOUT)
-                : NEVER;
+        if (sinceMicros == NEVER || !takesHints(sinceMicros)) {
+            return NEVER;
+        }
+        long timeoutMicros = state.settings.pingTimeoutMicros();
+        return isPrompted
+                ? Math.max(sinceMicros, quietSinceMicros + Math.max(1, timeoutMicros / PROMPTED_PINGS_PER_TIMEOUT))
+                : Math.max(sinceMicros, quietSinceMicros) + Math.max(1, timeoutMicros / PINGS_PER_TIMEOUT);
     }
 
     private long hintAtMicros(long sinceMicros) {

@@ -21,9 +21,13 @@ public sealed interface Message {
             visitor.propose(this);
         }
 
-        /** This message, or the same by digests if the batch is larger than so many bytes. */
+        /** This message, or the same by digests if the batch is larger than this and all its envelopes went to all. */
         public Message inlineUpTo(int bytesMax) {
-            return batch.bytes() <= bytesMax ? this : new ProposeDigests(vote, batch.digests());
+            boolean needsBodies = batch.bytes() <= bytesMax
+                    || batch.envelopes().stream()
+                            .flatMap(envelope -> Routing.of(envelope).stream())
+                            .anyMatch(Routing::isToLeader);
+            return needsBodies ? this : new ProposeDigests(vote, batch.digests());
         }
     }
 

@@ -96,6 +96,9 @@ public final class OrderingReplica {
     /** A client brings an envelope. Nothing follows from that but an answer, until the leader's turn comes. */
     public Admission submit(ByteString envelope, long nowMicros) {
         beginAt(nowMicros);
+        if (!state.leads() && Routing.of(envelope).filter(Routing::isToLeader).isPresent()) {
+            detector.onPrompt();
+        }
         return admitting.onRequest(envelope);
     }
 

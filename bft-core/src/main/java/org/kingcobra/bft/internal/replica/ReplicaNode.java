@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Refusal;
@@ -322,6 +323,13 @@ public final class ReplicaNode {
     /** The regency that it is in, as slot 0 of it. */
     public Slot regency() {
         return order.regency();
+    }
+
+    /** The installed regency and its leader, for clients. */
+    public LeaderHint leaderHint() {
+        Slot installed = order.regency();
+        return new LeaderHint(
+                installed.membership(), installed.regency(), order.membership().leader(installed.regency()));
     }
 
     /** Its protocol, to look at; none while its disk has no room for what it was to write, so that it looks at nothing. */

@@ -411,6 +411,17 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     @Override
     public void unlinked(int seat) {
         reports.remove(seat);
+        client().ifPresent(open -> open.unlinked(seat));
+    }
+
+    @Override
+    public boolean routesToLeader() {
+        return true;
+    }
+
+    @Override
+    public boolean isLinked(int replica) {
+        return transport.connection(replica, lane).isPresent();
     }
 
     @Override

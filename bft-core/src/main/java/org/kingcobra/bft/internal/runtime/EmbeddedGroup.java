@@ -104,6 +104,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     private void watch(ReplicaShell replica) {
         replica.onStop(() -> {
             replicas.forEach(other -> other.unlinked(replica.seat));
+            clients.values().forEach(client -> client.unlinked(replica.seat));
             setTimer();
         });
     }
@@ -172,7 +173,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
         return attach(identity, nextInstance(), clientOptions, room);
     }
 
-    /** The ids look random, but equal runs have equal ones, and so equal envelopes. A restart has a higher first number. */
+    /** The ids look random, but equal runs have equal ones. A restart has a higher first number. */
     private long nextInstance() {
         return Digest.hasher()
                 .add(firstNumber)
@@ -351,7 +352,18 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
 
     @Override
     public void submitTo(int replica, ByteString envelope) {
+        setTimer();
         engine.submit(replica, envelope);
+    }
+
+    @Override
+    public boolean routesToLeader() {
+        return engine instanceof SmartEngine;
+    }
+
+    @Override
+    public boolean isLinked(int replica) {
+        return replica < replicas.size() && replicas.get(replica).isRunning();
     }
 
     @Override

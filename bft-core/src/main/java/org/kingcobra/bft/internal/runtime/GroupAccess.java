@@ -32,6 +32,17 @@ interface GroupAccess {
     /** Hands an envelope to one replica; does not wait. */
     void submitTo(int replica, ByteString envelope);
 
+    /** Whether the engine's replicas send leader hints, and answer only if an envelope names them (rule 23). */
+    boolean routesToLeader();
+
+    /** Whether an envelope can reach the replica now. */
+    boolean isLinked(int replica);
+
+    /** A number from 0 to {@code bound - 1} that no replica can predict. */
+    default int draw(int bound) {
+        return GroupClient.RANDOM.nextInt(bound);
+    }
+
     /** Whether the engine's replicas answer unordered reads. */
     boolean readsUnordered();
 

@@ -5,6 +5,7 @@ import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,6 +63,8 @@ final class GroupClient implements Client, ReplySink {
     /** A replica whose answer was lost cannot sign that batch again. A query can be ordered again instead. */
     private static final int QUERY_RECEIPT_TRIES = 3;
 
+    static final SecureRandom RANDOM = new SecureRandom();
+
     private final GroupAccess group;
     private final ClientOptions options;
     private final Identity identity;
@@ -118,6 +121,7 @@ final class GroupClient implements Client, ReplySink {
         this.driver = new ClientDriver(core, group, this::perform);
     }
 
+    /** A replica's own commands go to all, so that replicas keep comparing each other's answers. */
     private ClientCore.Settings settings() {
         return new ClientCore.Settings(
                 options.envelopesInFlight(),
@@ -125,7 +129,10 @@ final class GroupClient implements Client, ReplySink {
                 Math.min(options.envelopeBytes(), group.payloadLimit().bytes()),
                 TimeUnit.MILLISECONDS.toMicros(options.retryMillis()),
                 TimeUnit.MILLISECONDS.toMicros(options.timeoutMillis()),
-                group.readsUnordered() ? READ_TRY_MICROS : 0);
+                group.readsUnordered() ? READ_TRY_MICROS : 0,
+                group.routesToLeader()
+                        && group.configurations().lastWith(identity.id()).isEmpty(),
+                options.verifiesEveryAnswer());
     }
 
     private final class Io implements ClientCore.ClientIo<Awaited> {
@@ -147,6 +154,16 @@ final class GroupClient implements Client, ReplySink {
         @Override
         public Decoded<Verified> verify(SignedReply reply) {
             return faults.verify(reply);
+        }
+
+        @Override
+        public boolean isLinked(int replica) {
+            return group.isLinked(replica);
+        }
+
+        @Override
+        public int draw(int bound) {
+            return group.draw(bound);
         }
 
         @Override
@@ -175,7 +192,10 @@ final class GroupClient implements Client, ReplySink {
 
     private void perform(ClientEffect<Awaited> effect) {
         if (effect instanceof ClientEffect.Send<Awaited> send) {
-            group.submitToAll(send.envelope());
+            send.leader()
+                    .ifPresentOrElse(
+                            leader -> group.submitTo(leader, send.envelope()),
+                            () -> group.submitToAll(send.envelope()));
         } else if (effect instanceof ClientEffect.Answered<Awaited> answered) {
             if (answered.replies().get(0).is(HostStatus.EXPIRED)) {
                 group.refreshNumber();
@@ -443,12 +463,19 @@ final class GroupClient implements Client, ReplySink {
 
     @Override
     public void notice(int replica, Notice notice) {
-        driver.deliver(() -> core.receive(replica, notice, nowMicros()), 1 + ClientDriver.INLINE_BYTES_MAX);
+        driver.deliver(
+                () -> core.receive(replica, notice, nowMicros()),
+                notice instanceof Notice.Leader ? 1 : 1 + ClientDriver.INLINE_BYTES_MAX);
     }
 
     @Override
     public void linked(int replica) {
         driver.deliver(() -> core.linked(replica), 1);
+    }
+
+    /** The link to a replica has closed. */
+    void unlinked(int replica) {
+        group.workers().execute(() -> driver.act(() -> core.unlinked(replica)));
     }
 
     @Override

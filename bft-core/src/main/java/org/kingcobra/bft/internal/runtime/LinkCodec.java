@@ -13,11 +13,13 @@ import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.FastRead.ReadMark;
+import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkBusy;
 import org.kingcobra.bft.internal.wire.LinkChainHead;
 import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.wire.LinkLeader;
 import org.kingcobra.bft.internal.wire.LinkMark;
 import org.kingcobra.bft.internal.wire.LinkRead;
 import org.kingcobra.bft.internal.wire.LinkReadReply;
@@ -65,6 +67,15 @@ public final class LinkCodec {
         return LinkBusy.newBuilder()
                 .setFirstOperation(busy.firstOperation())
                 .setReason(busy.reason())
+                .build()
+                .toByteString();
+    }
+
+    static ByteString encode(LeaderHint hint) {
+        return LinkLeader.newBuilder()
+                .setMembership(hint.membership())
+                .setRegency(hint.regency())
+                .setLeader(hint.leader())
                 .build()
                 .toByteString();
     }
@@ -126,6 +137,11 @@ public final class LinkCodec {
     public static Notice busy(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
         LinkBusy busy = Wire.parse(LinkBusy.getDefaultInstance(), payload);
         return new Notice.Busy(client, busy.getFirstOperation(), Connection.printable(busy.getReason()));
+    }
+
+    public static Notice leader(ByteString payload) throws InvalidProtocolBufferException {
+        LinkLeader hint = Wire.parse(LinkLeader.getDefaultInstance(), payload);
+        return new Notice.Leader(new LeaderHint(hint.getMembership(), hint.getRegency(), hint.getLeader()));
     }
 
     public static LinkReport report(ByteString payload) throws InvalidProtocolBufferException {

@@ -172,6 +172,7 @@ abstract class RemoteGroup implements GroupAccess {
             switch (kind) {
                 case REPLY -> receiver.receive(seat, Wire.parse(SignedReply.getDefaultInstance(), payload));
                 case BUSY -> receiver.notice(seat, LinkCodec.busy(receiver.instance(), payload));
+                case LEADER -> receiver.notice(seat, LinkCodec.leader(payload));
                 case READ_REPLY -> receiver.notice(seat, LinkCodec.readReply(payload));
                 case EVENT -> {
                     LinkEvent event = Wire.parse(LinkEvent.getDefaultInstance(), payload);
@@ -247,6 +248,7 @@ abstract class RemoteGroup implements GroupAccess {
 
     @Override
     public void submitTo(int replica, ByteString envelope) {
+        setTimer();
         send(replica, FrameKind.REQUEST, envelope);
     }
 

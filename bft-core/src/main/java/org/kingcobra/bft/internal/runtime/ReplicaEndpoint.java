@@ -164,6 +164,16 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
+    public boolean routesToLeader() {
+        return false;
+    }
+
+    @Override
+    public boolean isLinked(int seat) {
+        return transport.connection(seat, Lane.ORDER_LANE).isPresent();
+    }
+
+    @Override
     public long freshOperation() {
         return Math.max(super.freshOperation(), replica.ownOperation);
     }

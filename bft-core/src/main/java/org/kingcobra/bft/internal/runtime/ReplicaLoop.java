@@ -300,6 +300,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
                 node.settle(nowMicros());
                 shell.log(node.host().takeFailures());
                 shell.monitor.turned(node, nowMicros());
+                shell.replies.router.follow(node.leaderHint());
             }
             if (isHandingOver && node.hasHandedOver()) {
                 handedOver.countDown();
@@ -348,7 +349,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     /** A client that retries has missed the answer, which is in no further batch. */
     private void submit(ByteString envelope, Inbox.Sender sender) {
-        if (sender.isBanned()) {
+        if (sender.isBanned() || shell.replies.router.onRequest(envelope)) {
             return;
         }
         Admission admission = node.submit(envelope, nowMicros());
@@ -422,7 +423,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     public void executed(DecidedBatch batch, Execution execution) {
         shell.monitor.executed(execution.sequence(), execution.chainHead());
         shell.monitor.reached(StateTime.of(node.host()));
-        shell.executed(execution);
+        shell.executed(batch, execution);
         logSwitches();
         shell.ownOperation =
                 node.host().firstFreeOperation(shell.replies.identity().id());

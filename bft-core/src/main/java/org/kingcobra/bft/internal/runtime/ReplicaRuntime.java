@@ -79,7 +79,7 @@ final class ReplicaRuntime extends ReplicaShell implements OrderedReplica {
         }
         Optional<Execution> execution = services.call(batch, () -> execute(batch));
         unfinished = execution.map(done -> unfinished(batch, done)).orElse(List.of());
-        execution.ifPresent(this::executed);
+        execution.ifPresent(done -> executed(batch, done));
     }
 
     private static List<ByteString> unfinished(DecidedBatch batch, Execution execution) {

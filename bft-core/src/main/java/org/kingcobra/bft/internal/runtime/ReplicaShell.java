@@ -13,6 +13,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.ReplicaHost;
@@ -108,12 +109,12 @@ abstract class ReplicaShell {
     }
 
     /** A batch was executed: says what failed, and answers. */
-    final void executed(Execution execution) {
+    final void executed(DecidedBatch batch, Execution execution) {
         log(execution.failures());
         worked |= isOfAClient(execution);
         executed = Math.max(executed, execution.sequence());
         if (isRunning()) {
-            replies.send(execution);
+            replies.send(batch, execution);
         }
     }
 

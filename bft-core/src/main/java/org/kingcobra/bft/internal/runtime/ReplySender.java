@@ -6,11 +6,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
+import org.kingcobra.bft.internal.order.LeaderHint;
+import org.kingcobra.bft.internal.replica.ReplyRouter;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -22,7 +26,10 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /** Signs one replica's answers and sends them to the clients that listen. */
-final class ReplySender {
+final class ReplySender implements ReplyRouter.Out {
+    /** For the replica's thread alone. */
+    final ReplyRouter router;
+
     private final Genesis genesis;
     private final int replica;
     private final Identity identity;
@@ -40,6 +47,7 @@ final class ReplySender {
         this.replica = member.seat();
         this.identity = member.identity();
         this.links = links;
+        this.router = new ReplyRouter(replica, identity, this);
     }
 
     Identity identity() {
@@ -64,16 +72,19 @@ final class ReplySender {
         configuration = newest;
     }
 
-    /** Signs the batch once, and only if somebody listens. */
-    void send(Execution execution) {
-        ByteString attestation = SignedReplies.attestation(genesis, history, replica, execution);
-        ByteString signature = ByteString.EMPTY;
-        for (int leaf = 0; leaf < execution.leaves().size(); leaf++) {
-            for (ReplySink sink : sinks(execution.leaves().get(leaf))) {
-                signature = signature.isEmpty() ? SignedReplies.sign(identity, attestation) : signature;
-                send(sink, SignedReplies.reply(execution, leaf, attestation, signature));
-            }
-        }
+    /** Called on the replica's thread. */
+    void send(DecidedBatch batch, Execution execution) {
+        router.onExecuted(batch, execution, SignedReplies.attestation(genesis, history, replica, execution));
+    }
+
+    @Override
+    public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
+        sinks(answer).forEach(sink -> send(sink, reply.get()));
+    }
+
+    @Override
+    public void hint(ClientInstance client, LeaderHint hint) {
+        Optional.ofNullable(clients.get(client)).ifPresent(sink -> notice(sink, new Notice.Leader(hint)));
     }
 
     /** Answers BUSY for each envelope that has found no room, or has lost it. */

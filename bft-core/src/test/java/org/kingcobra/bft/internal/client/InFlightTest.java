@@ -15,8 +15,8 @@ class InFlightTest {
     private final InFlight<String> sent = new InFlight<>();
 
     private void answer(long first, boolean hasExpired) {
-        ReplyCollector collector =
-                ReplyCollector.ofReplies(() -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify);
+        ReplyCollector collector = ReplyCollector.ofReplies(
+                () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
         var envelope = new InFlight.OutgoingEnvelope<String>(ByteString.EMPTY, first, List.of(), collector);
         sent.put(envelope);
         sent.finish(envelope, List.of(Reply.DONE), hasExpired);

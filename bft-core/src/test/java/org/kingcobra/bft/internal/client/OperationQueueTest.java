@@ -11,10 +11,11 @@ import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.model.Limits;
 
 class OperationQueueTest {
-    private static final ClientCore.Settings WIDE = new ClientCore.Settings(8, 1_024, 1_000, 1_000, 1_000, 0);
+    private static final ClientCore.Settings WIDE =
+            new ClientCore.Settings(8, 1_024, 1_000, 1_000, 1_000, 0, false, false);
 
     private final OperationQueue<String> queue =
-            new OperationQueue<>(new ClientCore.Settings(1, 3, 140, 1_000, 1_000, 0), 1);
+            new OperationQueue<>(new ClientCore.Settings(1, 3, 140, 1_000, 1_000, 0, false, false), 1);
 
     @Test
     void anEnvelopeHoldsNoMoreOperationsThanItsLimit() {
@@ -49,7 +50,7 @@ class OperationQueueTest {
     @Test
     void anEnvelopeIsNeverLargerThanTheGroupCanCarry() {
         OperationQueue<String> narrow =
-                new OperationQueue<>(new ClientCore.Settings(8, 1_024, 100, 1_000, 1_000, 0), 1);
+                new OperationQueue<>(new ClientCore.Settings(8, 1_024, 100, 1_000, 1_000, 0, false, false), 1);
         for (int i = 0; i < 4; i++) {
             narrow.add(operation(30));
         }

@@ -26,8 +26,8 @@ class ReplyCollectorTest {
     private static final ByteString TRUTH = ByteString.copyFromUtf8("truth");
     private static final ByteString LIE = ByteString.copyFromUtf8("lie");
 
-    private final ReplyCollector replies =
-            ReplyCollector.ofReplies(() -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify);
+    private final ReplyCollector replies = ReplyCollector.ofReplies(
+            () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
     private final ReplyCollector events =
             ReplyCollector.ofEvents(() -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify);
 
@@ -160,8 +160,8 @@ class ReplyCollectorTest {
     @Test
     void anotherAnswerAtAnInventedSequenceLeavesOutABatchThatOthersSigned() {
         for (long invented : List.of(2L, 9L)) {
-            ReplyCollector collector =
-                    ReplyCollector.ofReplies(() -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify);
+            ReplyCollector collector = ReplyCollector.ofReplies(
+                    () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
             collector.add(3, signed(3, invented, LIE));
             collector.add(0, signed(0, 5, TRUTH));
             collector.add(1, signed(1, 5, TRUTH));
@@ -185,7 +185,7 @@ class ReplyCollectorTest {
             for (ByteString told : List.of(noRoom, whole, forgotten, expired, lie)) {
                 for (long elsewhere : List.of(2L, 9L)) {
                     ReplyCollector collector = ReplyCollector.ofReplies(
-                            () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify);
+                            () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
                     collector.add(3, signed(3, elsewhere, told));
                     collector.add(0, signed(0, 5, accepted));
                     collector.add(1, signed(1, 5, accepted));

@@ -228,7 +228,8 @@ class ConfigurationsTest {
         ReplyCollector replies = ReplyCollector.ofReplies(
                 () -> group.host.configuration(),
                 reply -> SignedReplies.verifyAnswer(
-                        reply, GENESIS.groupId(), group.host.configuration(), Ed25519.fastest()));
+                        reply, GENESIS.groupId(), group.host.configuration(), Ed25519.fastest()),
+                seat -> false);
         IntPredicate answers = seat -> replies.add(seat, SignedReplies.recalled(GENESIS, seat, KEYS.get(seat), REJOIN));
         assertFalse(answers.test(0));
         assertFalse(replies.add(1, SignedReplies.recalled(GENESIS, 1, NEW, REJOIN)), "this has the first one verified");

@@ -74,6 +74,22 @@ final class FakeGroup implements GroupAccess {
     }
 
     @Override
+    public boolean routesToLeader() {
+        return true;
+    }
+
+    @Override
+    public boolean isLinked(int replica) {
+        return true;
+    }
+
+    /** No audit is drawn. */
+    @Override
+    public int draw(int bound) {
+        return bound - 1;
+    }
+
+    @Override
     public boolean readsUnordered() {
         return true;
     }

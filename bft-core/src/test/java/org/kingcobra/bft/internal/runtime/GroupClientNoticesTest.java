@@ -35,7 +35,12 @@ class GroupClientNoticesTest {
 
     private final FakeGroup group = new FakeGroup();
     private final GroupClient client = group.client(
-            ClientOptions.DEFAULT.withEnvelopes(4, 1).withTimeouts(600_000, 600_000), ALICE, new Room(1 << 20));
+            ClientOptions.DEFAULT
+                    .withEnvelopes(4, 1)
+                    .withTimeouts(600_000, 600_000)
+                    .withEveryAnswerVerified(),
+            ALICE,
+            new Room(1 << 20));
 
     private List<CompletableFuture<Reply>> submit(int count) {
         return Stream.generate(() -> client.submit(1, QUERY)).limit(count).toList();

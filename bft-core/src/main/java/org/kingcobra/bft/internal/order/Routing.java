@@ -1,0 +1,71 @@
+package org.kingcobra.bft.internal.order;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.Optional;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Limits;
+
+/**
+ * How a client has sent a small envelope (rule 23). The client signs this with the operations, so no leader can change
+ * it. It decides who gets which frame, and never what is executed.
+ *
+ * @param leader the replica that the client takes for the leader, or {@link #UNKNOWN}
+ * @param repliers one bit for each replica that is to answer, lowest bit first. If it is empty, the envelope went to all
+ *     replicas, and all answer
+ */
+public record Routing(ClientInstance client, int leader, ByteString repliers) {
+    public static final int UNKNOWN = -1;
+
+    /** An envelope with more bytes of operations has no routing. It goes to all, which spares the leader its copies. */
+    public static final int OPERATION_BYTES_MAX = 4 << 10;
+
+    public static Routing toAll(ClientInstance client, int leader) {
+        return new Routing(client, leader, ByteString.EMPTY);
+    }
+
+    public static Routing toLeader(ClientInstance client, int leader, BitSet repliers) {
+        return new Routing(client, leader, ByteString.copyFrom(repliers.toByteArray()));
+    }
+
+    /** The routing of an envelope; empty if it has none, or is no envelope. This checks no signature. */
+    public static Optional<Routing> of(ByteString envelope) {
+        if (envelope.size() > OPERATION_BYTES_MAX + Limits.ENVELOPE_OVERHEAD_BYTES) {
+            return Optional.empty();
+        }
+        try {
+            ByteString signed = SignedEnvelope.parseFrom(aliasing(envelope)).getBody();
+            EnvelopeBody body = EnvelopeBody.parseFrom(aliasing(signed));
+            if (!body.hasLeader() || body.getClient().size() != ClientId.BYTES) {
+                return Optional.empty();
+            }
+            ClientId key = new ClientId(ByteString.copyFrom(body.getClient().asReadOnlyByteBuffer()));
+            return Optional.of(
+                    new Routing(new ClientInstance(key, body.getInstance()), body.getLeader(), body.getRepliers()));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static CodedInputStream aliasing(ByteString bytes) {
+        CodedInputStream input = bytes.newCodedInput();
+        input.enableAliasing(true);
+        return input;
+    }
+
+    /** Whether the envelope went to the leader alone, so that followers do not have it. */
+    public boolean isToLeader() {
+        return !repliers.isEmpty();
+    }
+
+    /** Whether the replica is to answer without being asked again. */
+    public boolean names(int replica) {
+        int index = replica / Byte.SIZE;
+        return !isToLeader() || (index < repliers.size() && (repliers.byteAt(index) >> (replica % Byte.SIZE) & 1) == 1);
+    }
+}

@@ -1,0 +1,172 @@
+package org.kingcobra.bft.internal.replica;
+
+import com.google.common.base.Suppliers;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.order.LeaderHint;
+import org.kingcobra.bft.internal.order.Routing;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * Decides which answers and leader hints a replica sends to clients (rule 23). It keeps the latest batches, so that a
+ * client that asks later still gets an answer with the batch's signature. One thread at a time.
+ */
+public final class ReplyRouter {
+    /** The memory for answers that a client may still ask for. The newest batch is kept whatever its size. */
+    static final long KEPT_BYTES_MAX = 4 << 20;
+
+    /** The memory of an answer besides its leaf: the tree's nodes and the entry of the index, rounded up. */
+    private static final int ANSWER_OVERHEAD_BYTES = 384;
+
+    /** Beyond this, the oldest request is forgotten. Its client gets the answer when it asks again. */
+    static final int REQUESTS_MAX = 1 << 14;
+
+    /** The links to the clients. */
+    public interface Out {
+        /** Sends an answer to its client, or an event to its subscribers. The first call of a supplier signs its batch. */
+        void answer(Execution.Answer answer, Supplier<SignedReply> reply);
+
+        void hint(ClientInstance client, LeaderHint hint);
+    }
+
+    /** A request whose envelope is not executed yet. It has asked for an answer, unless it came only to be proposed. */
+    private record OpenRequest(ClientInstance client, boolean hasAsked) {}
+
+    private record KeptAnswer(Execution.Answer answer, Supplier<SignedReply> reply) {}
+
+    private record KeptBatch(List<Digest> envelopes, long bytes) {}
+
+    private final int replica;
+    private final Identity identity;
+    private final Out out;
+    private final LinkedHashMap<Digest, OpenRequest> requests = new LinkedHashMap<>();
+    private final Map<Digest, KeptAnswer> answers = new LinkedHashMap<>();
+    private final ArrayDeque<KeptBatch> batches = new ArrayDeque<>();
+    private long keptBytes;
+    private LeaderHint current = LeaderHint.NONE;
+
+    public ReplyRouter(int replica, Identity identity, Out out) {
+        this.replica = replica;
+        this.identity = identity;
+        this.out = out;
+    }
+
+    /** On losing the lead: send a hint to each client whose envelope has come here alone and is not executed. */
+    public void follow(LeaderHint installed) {
+        boolean hasLostLead = current.leader() == replica && installed.leader() != replica;
+        current = installed;
+        if (hasLostLead) {
+            requests.values().stream()
+                    .filter(request -> !request.hasAsked())
+                    .map(OpenRequest::client)
+                    .distinct()
+                    .toList()
+                    .forEach(client -> out.hint(client, installed));
+            requests.values().removeIf(request -> !request.hasAsked());
+        }
+    }
+
+    /**
+     * On a client's request, before admission. A request asks for an answer, unless it is the first copy at the replica
+     * that the envelope names as leader.
+     *
+     * @return whether the envelope was executed and is now answered, so that it needs no admission
+     */
+    public boolean onRequest(ByteString envelope) {
+        Optional<Routing> routing = Routing.of(envelope);
+        routing.ifPresent(this::correct);
+        if (routing.isEmpty() || !routing.get().isToLeader()) {
+            return false;
+        }
+        Digest digest = Digest.of(envelope);
+        KeptAnswer kept = answers.remove(digest); // Only once: later copies meet the quota for remembered answers.
+        if (kept != null) {
+            out.answer(kept.answer(), kept.reply());
+            return true;
+        }
+        boolean hasAsked =
+                routing.get().leader() != replica || current.leader() != replica || requests.containsKey(digest);
+        requests.put(digest, new OpenRequest(routing.get().client(), hasAsked));
+        if (requests.size() > REQUESTS_MAX) {
+            requests.remove(requests.keySet().iterator().next());
+        }
+        return false;
+    }
+
+    private void correct(Routing routing) {
+        if (routing.leader() != current.leader() && current.leader() != Routing.UNKNOWN) {
+            out.hint(routing.client(), current);
+        }
+    }
+
+    /**
+     * On an executed batch: send its events, and each answer for which this replica is named or was asked. All replicas
+     * send an answer that repeats results, or whose envelope stays pending.
+     *
+     * @param attestation the statement about the batch that this replica signs, once and only if somebody gets an answer
+     */
+    public void onExecuted(DecidedBatch batch, Execution execution, ByteString attestation) {
+        Supplier<ByteString> signature = Suppliers.memoize(() -> SignedReplies.sign(identity, attestation));
+        Map<ByteString, Routing> routed = routed(batch, execution);
+        List<Digest> kept = new ArrayList<>(routed.size());
+        long bytes = 0;
+        for (int i = 0; i < execution.leaves().size(); i++) {
+            int leaf = i;
+            Execution.Answer answer = execution.leaves().get(leaf);
+            Supplier<SignedReply> reply = () -> SignedReplies.reply(execution, leaf, attestation, signature.get());
+            Routing routing = routed.get(answer.request());
+            bytes += answer.leaf().size() + ANSWER_OVERHEAD_BYTES;
+            if (routing == null) {
+                out.answer(answer, reply);
+                continue;
+            }
+            Digest digest = new Digest(answer.request());
+            OpenRequest request = requests.get(digest);
+            if (routing.names(replica) || (request != null && request.hasAsked())) {
+                correct(routing);
+                out.answer(answer, reply);
+            }
+            answers.put(digest, new KeptAnswer(answer, reply));
+            kept.add(digest);
+        }
+        routed.keySet().forEach(digest -> requests.remove(new Digest(digest)));
+        if (!kept.isEmpty()) {
+            keep(new KeptBatch(kept, bytes));
+        }
+    }
+
+    /** The batch's envelopes that went to the leader alone and are done with, by digest. */
+    private static Map<ByteString, Routing> routed(DecidedBatch batch, Execution execution) {
+        Map<ByteString, Routing> routed = new LinkedHashMap<>();
+        for (int i = 0; i < batch.envelopes().size(); i++) {
+            Digest digest = batch.digests().get(i);
+            Routing.of(batch.envelopes().get(i))
+                    .filter(Routing::isToLeader)
+                    .ifPresent(routing -> routed.put(digest.bytes(), routing));
+        }
+        execution.waitingOn().forEach(digest -> routed.remove(digest.bytes()));
+        return routed;
+    }
+
+    private void keep(KeptBatch batch) {
+        batches.add(batch);
+        keptBytes += batch.bytes();
+        while (keptBytes > KEPT_BYTES_MAX && batches.size() > 1) {
+            KeptBatch oldest = batches.remove();
+            keptBytes -= oldest.bytes();
+            oldest.envelopes().forEach(answers::remove);
+        }
+    }
+}

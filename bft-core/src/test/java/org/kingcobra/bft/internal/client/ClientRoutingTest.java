@@ -1,0 +1,394 @@
+package org.kingcobra.bft.internal.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.order.LeaderHint;
+import org.kingcobra.bft.internal.order.Routing;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+
+/** Where a client sends, whom it names, and which signatures it checks (rule 23). */
+class ClientRoutingTest {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+    private static final List<Integer> ALL = List.of(0, 1, 2, 3);
+    private static final long ROUND_TRIP_MICROS = 1_000;
+
+    private final Set<Integer> unlinked = new TreeSet<>();
+    private final List<ClientEffect<String>> effects = new ArrayList<>();
+    private ClientCore<String> core;
+    private boolean drawsAudit;
+    private int verifications;
+    private long nowMicros;
+
+    ClientRoutingTest() {
+        core = newCore(false);
+        warmUp();
+    }
+
+    private ClientCore<String> newCore(boolean verifiesAll) {
+        return new ClientCore<>(
+                new Io(),
+                new ClientCore.Settings(8, 1, 1 << 20, 1_000_000, 15_000_000, 0, true, verifiesAll),
+                ALICE,
+                0,
+                1);
+    }
+
+    /** The first envelope goes to all, and all report that replica 0 leads. */
+    private void warmUp() {
+        Sent first = send();
+        assertEquals(OptionalInt.empty(), first.leader());
+        ALL.forEach(replica -> hint(replica, 0, 0));
+        nowMicros += ROUND_TRIP_MICROS;
+        ALL.forEach(replica -> answer(first, replica, "true"));
+        take();
+        verifications = 0;
+    }
+
+    private record Sent(long number, OptionalInt leader, List<Integer> named) {}
+
+    private Sent send() {
+        return send(1);
+    }
+
+    private Sent send(int bytes) {
+        core.add(new RequestedOperation(1, ByteString.copyFrom(new byte[bytes])), "caller");
+        core.flush(nowMicros);
+        take();
+        ClientEffect.Send<String> send = (ClientEffect.Send<String>) effects.get(effects.size() - 1);
+        List<Integer> named = ALL.stream()
+                .filter(replica -> Routing.of(send.envelope())
+                        .map(routing -> routing.names(replica))
+                        .orElse(true))
+                .toList();
+        return new Sent(send.firstOperation(), send.leader(), named);
+    }
+
+    private void answer(Sent sent, int replica, String result) {
+        core.receive(
+                replica,
+                Replies.signed(replica, sent.number, Replies.reply(ALICE.id(), sent.number, result)),
+                nowMicros);
+    }
+
+    private void answerUnsigned(Sent sent, int replica) {
+        core.receive(
+                replica,
+                Replies.forged(replica, sent.number, Replies.reply(ALICE.id(), sent.number, "true")),
+                nowMicros);
+    }
+
+    /** One operation, which the named replicas answer. */
+    private Sent call() {
+        Sent sent = send();
+        nowMicros += ROUND_TRIP_MICROS;
+        sent.named.forEach(replica -> answer(sent, replica, "true"));
+        return sent;
+    }
+
+    private Set<Integer> namedInFourCalls() {
+        Set<Integer> named = new TreeSet<>();
+        IntStream.range(0, 4).forEach(i -> named.addAll(call().named));
+        return named;
+    }
+
+    private void hint(int replica, long regency, int leader) {
+        core.receive(replica, new Notice.Leader(new LeaderHint(0, regency, leader)), nowMicros);
+    }
+
+    private void take() {
+        effects.clear();
+        effects.addAll(core.takeEffects());
+    }
+
+    /** The replicas that were asked since the effects were last taken. */
+    private List<Integer> asked() {
+        take();
+        return effects.stream()
+                .filter(ClientEffect.Resend.class::isInstance)
+                .map(effect -> ((ClientEffect.Resend<String>) effect).replica())
+                .toList();
+    }
+
+    private boolean isAnswered() {
+        return effects.stream().anyMatch(ClientEffect.Answered.class::isInstance);
+    }
+
+    private static List<Integer> allBut(List<Integer> some) {
+        return ALL.stream().filter(replica -> !some.contains(replica)).toList();
+    }
+
+    @Test
+    void twoEqualAnswersAreBelievedWithoutASignatureCheck() {
+        Sent sent = call();
+
+        assertEquals(OptionalInt.of(0), sent.leader);
+        assertEquals(2, sent.named.size());
+        assertEquals(List.of(), asked());
+        assertTrue(isAnswered());
+        assertEquals(0, verifications);
+        assertFalse(core.remembers(sent.number), "no further answer is awaited");
+        assertEquals(allBut(sent.named), call().named);
+    }
+
+    @Test
+    void aLinkIsTrustedOnlyAfterItsKeyHasSignedAnAnswer() {
+        core = newCore(false);
+        Sent first = send();
+        answer(first, 0, "true");
+        answer(first, 1, "true");
+        Sent second = send();
+
+        answer(second, 0, "true");
+        answerUnsigned(second, 3);
+
+        take();
+        assertFalse(isAnswered());
+    }
+
+    @Test
+    void theOptionVerifiesEveryAnswer() {
+        core = newCore(true);
+        warmUp();
+        Sent sent = send();
+
+        answer(sent, sent.named.get(0), "true");
+        answerUnsigned(sent, sent.named.get(1));
+
+        assertEquals(allBut(sent.named.subList(0, 1)), asked());
+        assertFalse(isAnswered());
+    }
+
+    @Test
+    void differingAnswersAreVerifiedAndTheOthersAreAskedAtOnce() {
+        Sent sent = send();
+        int faulty = sent.named.get(0);
+        answer(sent, faulty, "false");
+        answer(sent, sent.named.get(1), "true");
+        List<Integer> others = asked();
+        assertEquals(allBut(sent.named), others);
+
+        answer(sent, others.get(0), "true");
+
+        take();
+        assertTrue(isAnswered());
+        assertEquals(3, verifications);
+        assertEquals(
+                faulty, ((ClientEffect.Blame<String>) effects.get(0)).fault().replica());
+    }
+
+    @Test
+    void aDrawnAuditShowsOnlyAfterTheNamedReplicasHaveAnswered() {
+        drawsAudit = true;
+
+        Sent sent = call();
+
+        assertEquals(2, sent.named.size());
+        List<Integer> others = asked();
+        assertEquals(allBut(sent.named), others);
+        others.forEach(replica -> answer(sent, replica, "true"));
+        assertEquals(4, verifications);
+    }
+
+    @Test
+    void anEnvelopeAfterFourSecondsWithoutAnAuditIsAnsweredByAllAndVerified() {
+        nowMicros += ClientCore.AUDIT_MICROS;
+
+        assertEquals(ALL, call().named);
+        assertEquals(4, verifications);
+        assertEquals(2, call().named.size());
+    }
+
+    @Test
+    void aReplicaThatSignsBadlyIsPassedOverAndGetsAnotherChance() {
+        drawsAudit = true;
+        Sent sent = send();
+        drawsAudit = false;
+        int faulty = sent.named.get(0);
+        answerUnsigned(sent, faulty);
+        allBut(List.of(faulty)).forEach(replica -> answer(sent, replica, "true"));
+
+        assertEquals(allBut(List.of(faulty)), List.copyOf(namedInFourCalls()));
+        nowMicros += ReplicaChoice.PASS_OVER_MICROS;
+        call(); // This one is audited.
+        assertEquals(ALL, List.copyOf(namedInFourCalls()));
+    }
+
+    @Test
+    void aSilentReplicaCostsOneShortWait() {
+        Sent sent = send();
+        int silent = sent.named.get(0);
+        answer(sent, sent.named.get(1), "true");
+        assertEquals(nowMicros + ReplicaChoice.WAIT_MIN_MICROS, core.nextShortWakeMicros());
+        nowMicros += ReplicaChoice.WAIT_MIN_MICROS;
+
+        core.tick(nowMicros);
+
+        assertEquals(allBut(sent.named.subList(1, 2)), asked());
+        answer(sent, allBut(sent.named).get(0), "true");
+        assertFalse(namedInFourCalls().contains(silent));
+    }
+
+    @Test
+    void aReplicaThatAlwaysAnswersJustInTimeIsPassedOver() {
+        int named = 0;
+        for (int i = 0; i < 20; i++) {
+            Sent sent = send();
+            nowMicros += ROUND_TRIP_MICROS;
+            sent.named.stream().filter(replica -> replica != 3).forEach(replica -> answer(sent, replica, "true"));
+            if (sent.named.contains(3)) {
+                named++;
+                nowMicros += ReplicaChoice.WAIT_MIN_MICROS - ROUND_TRIP_MICROS - 1;
+                answer(sent, 3, "true");
+            }
+        }
+
+        assertEquals(3, named);
+    }
+
+    @Test
+    void aLeaderThatDropsRequestsGetsFewerAndFewerAlone() {
+        List<Integer> tries = new ArrayList<>();
+        for (int i = 0; i < 25; i++) {
+            Sent sent = send();
+            if (sent.leader.isPresent()) {
+                tries.add(i);
+                nowMicros = core.nextShortWakeMicros();
+                core.tick(nowMicros);
+            }
+            nowMicros += ROUND_TRIP_MICROS;
+            answer(sent, 1, "true");
+            answer(sent, 2, "true");
+        }
+
+        assertEquals(List.of(0, 1, 5, 21), tries);
+    }
+
+    @Test
+    void aClosedLinkToTheLeaderSendsToAllAtOnce() {
+        send();
+        unlinked.add(0);
+
+        core.unlinked(0);
+
+        assertEquals(ALL, asked());
+        assertEquals(OptionalInt.empty(), send().leader);
+    }
+
+    @Test
+    void aReplicaWithAClosedLinkLeavesTheChoiceAtOnce() {
+        Sent sent = send();
+        int dead = sent.named.get(1);
+        unlinked.add(dead);
+
+        core.unlinked(dead);
+
+        assertEquals(ALL, asked());
+        assertFalse(namedInFourCalls().contains(dead));
+    }
+
+    @Test
+    void theOutgoingLeadersHintSendsToAllAndTwoHintsNameItsSuccessor() {
+        send();
+
+        hint(0, 1, 1);
+
+        assertEquals(ALL, asked());
+        assertEquals(OptionalInt.empty(), send().leader);
+        hint(2, 1, 1);
+        assertEquals(OptionalInt.of(1), send().leader);
+    }
+
+    @Test
+    void aFaultyReplicaAndALaggingOneCannotBringAnEarlierLeaderBack() {
+        hint(1, 1, 1);
+        hint(2, 1, 1);
+
+        hint(0, 0, 0);
+        hint(3, 0, 0);
+        hint(0, Long.MAX_VALUE, 0);
+
+        assertEquals(OptionalInt.of(1), send().leader);
+    }
+
+    @Test
+    void theLeadersBusySendsToAll() {
+        Sent sent = send();
+
+        core.receive(0, new Notice.Busy(core.instance(), sent.number, "full"), nowMicros);
+
+        assertEquals(ALL, asked());
+    }
+
+    @Test
+    void aLargeEnvelopeGoesToAll() {
+        Sent sent = send(Routing.OPERATION_BYTES_MAX);
+
+        assertEquals(OptionalInt.empty(), sent.leader);
+        assertEquals(ALL, sent.named);
+    }
+
+    private final class Io implements ClientCore.ClientIo<String> {
+        @Override
+        public Genesis genesis() {
+            return Replies.GENESIS;
+        }
+
+        @Override
+        public Configuration configuration() {
+            return Configuration.first(Replies.GENESIS.replicas());
+        }
+
+        @Override
+        public long freshOperation() {
+            return 1;
+        }
+
+        @Override
+        public Decoded<Verified> verify(SignedReply reply) {
+            verifications++;
+            return Replies.verify(reply);
+        }
+
+        @Override
+        public boolean isLinked(int replica) {
+            return !unlinked.contains(replica);
+        }
+
+        @Override
+        public int draw(int bound) {
+            return drawsAudit ? 0 : 1;
+        }
+
+        @Override
+        public long pastBytesMax() {
+            return 1 << 20;
+        }
+
+        @Override
+        public String successor(String caller, boolean isOnItsWay) {
+            return caller;
+        }
+
+        @Override
+        public String accuser() {
+            return "accuser";
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package org.kingcobra.bft.internal.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.order.Batch;
+import org.kingcobra.bft.internal.order.LeaderHint;
+import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.Routing;
+import org.kingcobra.bft.internal.order.SignedKind;
+import org.kingcobra.bft.internal.order.Slot;
+import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/** The answers and hints of replica 0, which leads at first. */
+class ReplyRouterTest {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+    private static final ClientInstance CLIENT = ClientInstance.sole(ALICE.id());
+    private static final LeaderHint NEXT = new LeaderHint(0, 1, 1);
+
+    private final List<SignedReply> answers = new ArrayList<>();
+    private final List<LeaderHint> hints = new ArrayList<>();
+    private final ReplyRouter router = new ReplyRouter(0, Replies.REPLICAS.get(0), new ReplyRouter.Out() {
+        @Override
+        public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
+            answers.add(reply.get());
+        }
+
+        @Override
+        public void hint(ClientInstance client, LeaderHint hint) {
+            hints.add(hint);
+        }
+    });
+    private long operations;
+    private long sequence;
+
+    ReplyRouterTest() {
+        router.follow(new LeaderHint(0, 0, 0));
+    }
+
+    private ByteString envelope(int leader, int... repliers) {
+        BitSet named = new BitSet();
+        IntStream.of(repliers).forEach(named::set);
+        operations++;
+        return new EnvelopeSigner(Replies.GENESIS.groupId(), ALICE)
+                .sign(
+                        operations,
+                        1,
+                        List.of(new RequestedOperation(1, ByteString.EMPTY)),
+                        Optional.of(Routing.toLeader(CLIENT, leader, named)));
+    }
+
+    private void execute(ByteString envelope) {
+        execute(envelope, 1, List.of());
+    }
+
+    private void execute(ByteString envelope, int leafBytes, List<Digest> waitingOn) {
+        sequence++;
+        Digest digest = Digest.of(envelope);
+        List<Execution.Answer> leaves = List.of(new Execution.Answer(
+                Optional.of(CLIENT), Optional.empty(), ByteString.copyFrom(new byte[leafBytes]), digest.bytes()));
+        Execution execution = new Execution(
+                sequence,
+                digest,
+                leaves,
+                Execution.tree(Replies.GENESIS.groupId(), sequence, leaves),
+                waitingOn,
+                List.of());
+        router.onExecuted(
+                new DecidedBatch(sequence, List.of(envelope), List.of(digest)),
+                execution,
+                SignedReplies.attestation(Replies.GENESIS, 0, execution));
+    }
+
+    @Test
+    void aReplicaAnswersOnlyIfItIsNamedOrTheEnvelopeWentToAll() {
+        ByteString ofOthers = envelope(0, 1, 2);
+        router.onRequest(ofOthers);
+        execute(ofOthers);
+        execute(envelope(0, 0, 1));
+        execute(envelope(0));
+
+        assertEquals(List.of(2L, 3L), answers.stream().map(Replies::sequence).toList());
+        assertEquals(List.of(), hints);
+    }
+
+    @Test
+    void aSecondCopyAsksForTheAnswer() {
+        ByteString envelope = envelope(0, 1, 2);
+        router.onRequest(envelope);
+        router.onRequest(envelope);
+
+        execute(envelope);
+
+        assertEquals(1, answers.size());
+    }
+
+    @Test
+    void aLateRequestGetsTheSignedBatchOnce() {
+        ByteString envelope = envelope(0, 1, 2);
+        execute(envelope);
+
+        assertTrue(router.onRequest(envelope));
+        assertFalse(router.onRequest(envelope));
+
+        assertEquals(1, answers.size());
+        assertEquals(
+                1, Replies.verify(answers.get(0)).toOptional().orElseThrow().sequence());
+    }
+
+    @Test
+    void theOldestAnswersAreForgottenBeyondTheLimit() {
+        ByteString oldest = envelope(0, 1, 2);
+        ByteString newest = envelope(0, 1, 2);
+        execute(oldest);
+        execute(newest, (int) ReplyRouter.KEPT_BYTES_MAX, List.of());
+
+        assertFalse(router.onRequest(oldest));
+        assertTrue(router.onRequest(newest));
+    }
+
+    /** Otherwise a follower would answer from memory, and never watch the leader for that envelope. */
+    @Test
+    void anEnvelopeThatStaysPendingIsAnsweredByAllAndAdmittedAgain() {
+        ByteString envelope = envelope(0, 1, 2);
+
+        execute(envelope, 1, List.of(Digest.of(envelope)));
+
+        assertEquals(1, answers.size());
+        assertFalse(router.onRequest(envelope));
+    }
+
+    @Test
+    void anOutgoingLeaderSendsOneHintToAClientWhoseEnvelopesWaitThere() {
+        router.onRequest(envelope(0, 1, 2));
+        router.onRequest(envelope(0, 2, 3));
+
+        router.follow(NEXT);
+        router.follow(NEXT);
+
+        assertEquals(List.of(NEXT), hints);
+    }
+
+    @Test
+    void anIdleClientGetsNoHintUntilItSendsToTheEarlierLeader() {
+        ByteString done = envelope(0, 1, 2);
+        router.onRequest(done);
+        execute(done);
+        router.follow(NEXT);
+        assertEquals(List.of(), hints);
+
+        router.onRequest(envelope(0, 1, 2));
+
+        assertEquals(List.of(NEXT), hints);
+    }
+
+    @Test
+    void aBatchIsProposedByDigestsOnlyIfAllItsEnvelopesWentToAll() {
+        assertInstanceOf(Message.ProposeDigests.class, proposal(envelope(0), envelope(0)));
+        assertInstanceOf(Message.Propose.class, proposal(envelope(0), envelope(0, 1, 2)));
+    }
+
+    private static Message proposal(ByteString... envelopes) {
+        Batch batch = Batch.of(List.of(envelopes));
+        Vote vote = new Vote(SignedKind.PROPOSE, new Slot(0, 0, 1), batch.digest(), 0, ByteString.EMPTY);
+        return new Message.Propose(vote, batch).inlineUpTo(0);
+    }
+}
