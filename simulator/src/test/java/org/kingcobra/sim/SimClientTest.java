@@ -139,7 +139,12 @@ class SimClientTest {
     void clientsOfAnOverloadedGroupResendOnBusyAndAreAllAnswered() {
         ClientPace eager = new ClientPace(10, HOUR_MICROS, HOUR_MICROS, 200, 1);
         SimGroup crowded = new SimGroup(
-                3, new SimGroup.Shape(4, Workloads.named("counter").sized(new Size(1, 200, 1)), eager, SETTINGS.withPendingEnvelopesMax(32)));
+                3,
+                new SimGroup.Shape(
+                        4,
+                        Workloads.named("counter").sized(new Size(1, 200, 1)),
+                        eager,
+                        SETTINGS.withPendingEnvelopesMax(32)));
         List<SimMessage> messages = new ArrayList<>();
         crowded.observe(new Observer() {
             @Override

@@ -44,6 +44,10 @@ final class LeaderTerm {
      * unless one is running.
      */
     void onRegency() {
+        if (state.regencies.isPassingOver()) {
+            return; // Peers may carry another regency, and install the same leader again.
+        }
+
         Slot next = state.membership.slot(state.regencies.current(), 0);
         int nextLeader = state.membership.leader(next.regency());
         if (nextLeader != leader || (next.membership() == regency.membership() && !next.equals(regency))) {

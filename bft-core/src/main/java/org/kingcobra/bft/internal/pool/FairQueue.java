@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.pool;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,7 +34,7 @@ final class FairQueue {
 
     /** Clients before replicas, then the longest, then the newest. */
     private final TreeSet<Fifo> byLength = new TreeSet<>(
-            Comparator.<Fifo, Boolean>comparing(fifo -> fifo.first().request.isReplica())
+            Comparator.<Fifo, Boolean>comparing(fifo -> fifo.first().request().isReplica())
                     .thenComparingLong(fifo -> -fifo.bytes)
                     .thenComparingLong(fifo -> -fifo.byArrival.lastKey()));
 
@@ -61,34 +62,38 @@ final class FairQueue {
 
     /** Adds an envelope again that a batch had no room for. It keeps its turn, and its key gets back what it has paid. */
     void add(Pending envelope, long turn, long paidSteps) {
-        Fifo fifo = byClient.computeIfAbsent(envelope.request.client(), unused -> new Fifo());
+        Fifo fifo = byClient.computeIfAbsent(envelope.request().client(), unused -> new Fifo());
         change(fifo, () -> {
-            fifo.finish = fifo.byArrival.isEmpty() ? turn : fifo.finish - paidSteps;
-            fifo.byArrival.put(envelope.arrival, envelope);
-            fifo.bytes += envelope.bytes;
+            if (fifo.byArrival.isEmpty()) {
+                fifo.finish = turn;
+            } else { // The first envelope of a FIFO is paid for in advance.
+                fifo.finish -= envelope.arrival() < fifo.first().arrival() ? cost.applyAsLong(fifo.first()) : paidSteps;
+            }
+            fifo.byArrival.put(envelope.arrival(), envelope);
+            fifo.bytes += envelope.bytes();
             size++;
         });
     }
 
     /** Does nothing if the envelope is not here. */
     void remove(Pending envelope) {
-        Fifo fifo = byClient.get(envelope.request.client());
-        if (fifo != null && fifo.byArrival.containsKey(envelope.arrival)) {
+        Fifo fifo = byClient.get(envelope.request().client());
+        if (fifo != null && fifo.byArrival.containsKey(envelope.arrival())) {
             change(fifo, () -> {
-                fifo.byArrival.remove(envelope.arrival);
-                fifo.bytes -= envelope.bytes;
+                fifo.byArrival.remove(envelope.arrival());
+                fifo.bytes -= envelope.bytes();
                 size--;
             });
-            byClient.remove(envelope.request.client(), fifo.byArrival.isEmpty() ? fifo : null);
+            byClient.remove(envelope.request().client(), fifo.byArrival.isEmpty() ? fifo : null);
         }
     }
 
-    /** The envelope whose turn it is. */
-    Optional<Pending> peek() {
-        return byTurn.isEmpty() ? Optional.empty() : Optional.of(byTurn.first().first());
+    /** The envelope whose turn it is, if the queue is not empty. */
+    Pending first() {
+        return byTurn.first().first();
     }
 
-    /** Removes the envelope that {@link #peek} names, and returns the virtual time of its turn. */
+    /** Removes the envelope that {@link #first} names, and returns the virtual time of its turn. */
     long serve() {
         Fifo fifo = byTurn.first();
         long finish = fifo.finish;
@@ -117,11 +122,19 @@ final class FairQueue {
         return virtualTime;
     }
 
+    /** The first envelope of each replica's key. */
+    List<Pending> firstOfReplicas() {
+        return byLength.descendingSet().stream()
+                .map(Fifo::first)
+                .takeWhile(first -> first.request().isReplica())
+                .toList();
+    }
+
     /** The newest envelope of the longest queue, unless that is the one to be kept. */
     Optional<Pending> newestOfLongest(Pending kept) {
         return byLength.stream()
                 .map(fifo -> fifo.byArrival.lastEntry().getValue())
-                .filter(newest -> newest != kept)
+                .filter(newest -> newest.arrival() != kept.arrival())
                 .findFirst();
     }
 

@@ -20,21 +20,8 @@ public final class RequestPool {
     /** A valid envelope with its signer. Those that a replica has signed are dropped last. */
     public record Request(ByteString envelope, Digest digest, ClientId client, boolean isReplica) {}
 
-    static final class Pending {
-        final Request request;
-        final long arrival;
-        final long arrivedMicros;
-
-        /** The room that it takes. */
-        final long bytes;
-
-        Pending(Request request, long arrival, long arrivedMicros, long bytes) {
-            this.request = request;
-            this.arrival = arrival;
-            this.arrivedMicros = arrivedMicros;
-            this.bytes = bytes;
-        }
-    }
+    /** @param bytes the room that it takes */
+    record Pending(Request request, long arrival, long arrivedMicros, long bytes) {}
 
     /**
      * @param isFirst whether it begins its batch, so that it finds room
@@ -59,7 +46,7 @@ public final class RequestPool {
     /** Oldest first. */
     private final Map<Digest, Pending> pending = new LinkedHashMap<>();
 
-    private final FairQueue queue = new FairQueue(waiting -> costSteps(waiting.request));
+    private final FairQueue queue = new FairQueue(waiting -> costSteps(waiting.request()));
     private final Map<Digest, Proposed> proposed = new LinkedHashMap<>();
 
     /** The envelope that each peer has forwarded last. It is outside the limits. */
@@ -94,13 +81,14 @@ public final class RequestPool {
                 nowMicros,
                 Math.max(unitBytes, request.envelope().size()));
         pending.put(request.digest(), added);
-        bytes += added.bytes;
+        bytes += added.bytes();
         if (!proposed.containsKey(request.digest())) {
             queue.add(added);
         }
         List<Request> dropped = new ArrayList<>();
         while (bytes > envelopesMax * unitBytes && pending.size() > 1) {
-            Request newest = queue.newestOfLongest(first().orElseThrow()).orElse(added).request;
+            Request newest =
+                    queue.newestOfLongest(first().orElseThrow()).orElse(added).request();
             dropped.add(newest);
             drop(newest.digest());
         }
@@ -127,14 +115,14 @@ public final class RequestPool {
     private void drop(Digest envelope) {
         Pending gone = pending.remove(envelope);
         if (gone != null) {
-            bytes -= gone.bytes;
+            bytes -= gone.bytes();
             queue.remove(gone);
         }
     }
 
     /**
      * The leader's next batch. Its first place goes to each peer's slot and to the fair queue in turn. It ends where the
-     * expected work of all unexecuted proposals would exceed that of one batch.
+     * expected work of all unexecuted proposals would exceed that of one batch. One envelope of each replica rides along.
      */
     public List<Request> take(long sequence) {
         List<Request> batch = new ArrayList<>();
@@ -145,19 +133,24 @@ public final class RequestPool {
             if (!fits(forwarded)) {
                 return batch;
             }
-            release(forwarded.digest(), /* keepsTurn= */ true);
-            Optional.ofNullable(pending.get(forwarded.digest())).ifPresent(queue::remove);
             queue.charge(forwarded.client(), costSteps(forwarded));
-            propose(batch, forwarded, sequence, queue.virtualTime());
+            proposeOutOfTurn(batch, forwarded, sequence);
         }
+        int places = batchEnvelopesMax - queue.firstOfReplicas().size();
         long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
-        while (batch.size() < batchEnvelopesMax && queue.size() > 0) {
-            Request next = queue.peek().orElseThrow().request;
-            batchBytes += next.envelope().size();
-            if (!fits(next) || (batchBytes > batchBytesMax && !batch.isEmpty())) {
+        while (queue.size() > 0 && (batch.isEmpty() || batch.size() < places)) {
+            Request next = queue.first().request();
+            if (!fits(next) || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
                 break;
             }
+            batchBytes += next.envelope().size();
             propose(batch, next, sequence, queue.serve());
+        }
+        for (Pending own : queue.firstOfReplicas()) {
+            batchBytes += own.request().envelope().size();
+            if (!batch.isEmpty() && batch.size() < batchEnvelopesMax && batchBytes <= batchBytesMax) {
+                proposeOutOfTurn(batch, own.request(), sequence);
+            }
         }
         lastPeer = batch.isEmpty() ? lastPeer : slot.map(Map.Entry::getKey).orElse(-1);
         return batch;
@@ -166,10 +159,12 @@ public final class RequestPool {
     /** An envelope that is proposed behind others may find no room. So its slot still has a turn. */
     private Optional<Map.Entry<Integer, Request>> slotAfter(int peer) {
         return slots.tailMap(peer, false).entrySet().stream()
-                .filter(slot -> Optional.ofNullable(proposed.get(slot.getValue().digest()))
-                        .filter(Proposed::isFirst)
-                        .isEmpty())
+                .filter(slot -> !isProposedFirst(slot.getValue().digest()))
                 .findFirst();
+    }
+
+    private boolean isProposedFirst(Digest envelope) {
+        return proposed.containsKey(envelope) && proposed.get(envelope).isFirst();
     }
 
     private boolean fits(Request request) {
@@ -180,6 +175,12 @@ public final class RequestPool {
         return ENVELOPE_STEPS + request.envelope().size() / 2 + expectedSteps.getOrDefault(request.client(), 0L);
     }
 
+    private void proposeOutOfTurn(List<Request> batch, Request request, long sequence) {
+        release(request.digest(), /* keepsTurn= */ true);
+        Optional.ofNullable(pending.get(request.digest())).ifPresent(queue::remove);
+        propose(batch, request, sequence, queue.virtualTime());
+    }
+
     private void propose(List<Request> batch, Request request, long sequence, long turn) {
         long costSteps = costSteps(request);
         proposed.put(request.digest(), new Proposed(sequence, batch.isEmpty(), costSteps, turn));
@@ -187,9 +188,11 @@ public final class RequestPool {
         batch.add(request);
     }
 
-    /** Lets an envelope of {@link #take} wait again, behind the others. */
+    /** Lets an envelope of {@link #take} wait again. It loses its slots only if it was refused in the first place of a batch. */
     public void putBack(Digest envelope) {
-        emptySlots(envelope);
+        if (isProposedFirst(envelope)) {
+            emptySlots(envelope);
+        }
 
         release(envelope, /* keepsTurn= */ false);
     }
@@ -259,10 +262,10 @@ public final class RequestPool {
     }
 
     private void watch(long nowMicros) {
-        first().filter(oldest -> oldest.arrival != watched).ifPresent(oldest -> {
-            watched = oldest.arrival;
+        first().filter(oldest -> oldest.arrival() != watched).ifPresent(oldest -> {
+            watched = oldest.arrival();
             restartTimer(nowMicros);
-            progressMicros = oldest.arrivedMicros;
+            progressMicros = oldest.arrivedMicros();
         });
     }
 
@@ -274,7 +277,7 @@ public final class RequestPool {
     }
 
     public Optional<Request> oldest() {
-        return first().map(oldest -> oldest.request);
+        return first().map(oldest -> oldest.request());
     }
 
     /** When the oldest envelope became the oldest, or last made progress. Empty for an empty pool. */
@@ -295,7 +298,7 @@ public final class RequestPool {
     }
 
     public Optional<Request> find(Digest envelope) {
-        return Optional.ofNullable(pending.get(envelope)).map(waiting -> waiting.request);
+        return Optional.ofNullable(pending.get(envelope)).map(waiting -> waiting.request());
     }
 
     /** As {@link #find}, and also in the peers' slots. */
@@ -308,7 +311,7 @@ public final class RequestPool {
 
     /** When a pending envelope arrived. */
     public long arrivedMicros(Digest envelope) {
-        return Optional.ofNullable(pending.get(envelope)).orElseThrow().arrivedMicros;
+        return Optional.ofNullable(pending.get(envelope)).orElseThrow().arrivedMicros();
     }
 
     /** The envelopes from clients, proposed or not. */

@@ -180,6 +180,21 @@ class LeaderTermTest {
         assertTrue(suspects(executeNext(follower)));
     }
 
+    /** Otherwise a leader could renew its term at one follower after the other. */
+    @Test
+    void aLeaderGetsNoNewTermByAStopToOneFollowerAndARejoin() {
+        Scene follower = replica(3);
+        start(follower, 0, 5);
+        follower.now += TERM - 10;
+        follower.hear(1, Scene.stop(1, 6));
+        changeTo(follower, REJOINED);
+        start(follower, 1, 5);
+        follower.now += 10;
+        executeNext(follower);
+        follower.now += 500;
+        assertTrue(suspects(executeNext(follower)));
+    }
+
     @Test
     void theFirstVoterCannotUseTheRegencyThatIsPassedOver() {
         Scene follower = replica(3);

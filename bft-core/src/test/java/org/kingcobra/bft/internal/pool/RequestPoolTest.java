@@ -238,6 +238,46 @@ class RequestPoolTest {
     }
 
     @Test
+    void aReplicasCommandWaitsForNoCrowdOfNewKeys() {
+        Leader leader = new Leader(16, text -> text.startsWith("replica") ? 0 : CLIENT_STEPS_MAX);
+        for (int key = 0; key < 1_000; key++) {
+            add(leader.pool, key + " x");
+        }
+        leader.executeOne();
+        add(leader.pool, "replica reading");
+        while (leader.executed <= WINDOW) {
+            leader.executeOne();
+        }
+        assertEquals(1, leader.finishedOf("replica"));
+    }
+
+    @Test
+    void aForwardedEnvelopeKeepsItsSlotIfItCannotFollowAnotherOne() {
+        RequestPool pool = new RequestPool(64, 8, 100);
+        add(pool, "replica second");
+        pool.forward(1, request("replica first"));
+        pool.forward(2, request("replica second"));
+        assertEquals(List.of("replica first", "replica second"), texts(pool.take(1)));
+        pool.putBack(request("replica second").digest());
+        add(pool, "a 1");
+
+        assertEquals(List.of("replica second", "a 1"), texts(pool.take(2)));
+    }
+
+    @Test
+    void anEnvelopeWithoutRoomKeepsItsTurnAlthoughALargeOneFollowsIt() {
+        RequestPool pool = new RequestPool(64, 1, 1 << 20);
+        add(pool, "a 1", "a " + "x".repeat(100_000), "b 1");
+        Request first = pool.take(1).get(0);
+        pool.executed(
+                1,
+                List.of(first.digest()),
+                List.of(new EnvelopeWork(first.digest(), first.client(), 0, false, false)),
+                1);
+        assertEquals(List.of(first), pool.take(2));
+    }
+
+    @Test
     void peersThatKeepTheirSlotsFullLeaveTheFairQueueOneBatchInN() {
         Leader leader = new Leader(64, text -> CLIENT_STEPS_MAX);
         for (int i = 0; i < 100; i++) {
