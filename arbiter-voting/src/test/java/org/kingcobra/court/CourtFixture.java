@@ -95,11 +95,20 @@ final class CourtFixture {
         harness.advanceTo(START_MICROS);
         authority.on(Verdict.class, verdicts::add);
         for (int i = 0; i < judges.size(); i++) {
-            Identity identity = ServiceHarness.identity("arbiter " + i);
-            programs.put(identity.id(), new Arbiter(harness.client(identity), identity, judges.get(i))::step);
+            startArbiter(i, judges.get(i));
         }
         authority.call(new DefineType(
                 GOODS, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(micros(WINDOW))));
+    }
+
+    private void startArbiter(int number, Judge judge) {
+        Identity identity = ServiceHarness.identity("arbiter " + number);
+        programs.put(identity.id(), new Arbiter(harness.client(identity), identity, judge)::step);
+    }
+
+    void enrolHonest(int number) {
+        authority.call(new CourtCommands.Enrol(key("arbiter " + number)));
+        startArbiter(number, HONEST);
     }
 
     /** A roll of honest arbiters, of which the first few are corrupt. */

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -23,12 +24,16 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.RevealVote;
@@ -298,5 +303,57 @@ class DisputeTest {
                 List.of(110L, 100L, 95L),
                 List.of(honest.balance(), honest.record().bond(), rival.balance()));
         large.assertSound();
+    }
+
+    @Test
+    void partyOnTheRollDoesNotJudgeItsOwnCase() {
+        List.of(seller, buyer).forEach(party -> court.authority.call(new Enrol(party.key)));
+        IntStream.range(3, 5).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        seller.litigant.step().join();
+        buyer.litigant.step().join();
+
+        List<ClientId> drawn = court.openCase(number).awaited();
+        assertEquals(
+                List.of(3, false, false), List.of(drawn.size(), drawn.contains(seller.key), drawn.contains(buyer.key)));
+    }
+
+    @Test
+    void halfOfTheSeatsIsNoMajority() {
+        for (Vote vote : List.of(Vote.UPHOLD, Vote.REJECT)) {
+            Panel.Ballot voted = new Panel.Ballot(buyer.key, Optional.empty(), Optional.of(vote));
+            Panel.Ballot silent = new Panel.Ballot(seller.key, Optional.empty(), Optional.empty());
+            assertEquals(Outcome.UNDECIDED, new Panel(2, 0, List.of(voted, silent)).outcome());
+        }
+    }
+
+    /** A party that knew the whole seed beforehand could choose its panel. */
+    @Test
+    void bothNoncesSeedTheLot() {
+        Digest ofBuyer = Digest.of(GOOD);
+        Digest ofSeller = Digest.of(POOR);
+        long number = buyer.client.call(new Dispute(buyer.buy(seller, POOR), CourtCase.commitment(ofBuyer)));
+        seller.client.call(new Contest(number, ofSeller, /* appealIfAbsent= */ false));
+        buyer.client.call(new RevealNonce(number, ofBuyer));
+
+        assertEquals(
+                List.of(CourtCase.commitment(ofBuyer), ofSeller, ofBuyer),
+                court.openCase(number).lot());
+    }
+
+    @Test
+    void appealTakesNoSealOfTheFirstPanelAndIsFinalAlthoughTheRollGrows() {
+        IntStream.range(5, 7).forEach(court::enrolHonest);
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        seller.litigant.step().join();
+        seller.stop();
+        court.run();
+        seller.litigant.step().join();
+        assertEquals(7, court.openCase(number).panel().seats());
+        assertRefused(CourtStatus.WRONG_PHASE, court.harness.client("arbiter 0"), new SealVote(number, 0, Digest.ZERO));
+
+        IntStream.range(7, 32).forEach(i -> court.authority.call(new Enrol(key("arbiter " + i))));
+        court.run();
+        assertEquals(Outcome.UPHELD, court.outcome(number));
     }
 }

@@ -8,6 +8,7 @@ import static org.kingcobra.court.CourtFixture.withRoll;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,12 @@ class OffenceTest {
         assertEquals(
                 List.of(Standing.UNBONDED, 100L, 1L),
                 List.of(suspect.record().standing(), suspect.record().bond(), warden.client.call(new Heard())));
+    }
+
+    @Test
+    void scoreRestartsAfterAnAlarm() {
+        IntStream.range(0, 7).forEach(seen -> warden.client.call(new Watch(suspect.key, true)));
+        assertEquals(58, suspect.points("littering"));
     }
 
     @Test

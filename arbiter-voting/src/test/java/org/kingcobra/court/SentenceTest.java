@@ -18,11 +18,16 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Dismiss;
@@ -69,7 +74,21 @@ import org.kingcobra.request.RequestId;
 class SentenceTest {
     private static final Duration MONTH = Duration.ofDays(30);
 
-    private final CourtFixture court = withRoll(5, 0, StockExchange.mount(key("authority")));
+    /** Raises an alarm against a key, with a suspension of this length. */
+    record Watch(ClientId key, Duration suspension) implements Command<Done> {}
+
+    private static final class Park {
+        Park(Definition service) {
+            service.action(
+                    Watch.class,
+                    (watch, call) -> IntStream.range(0, 6)
+                            .forEach(seen -> Offence.named("littering")
+                                    .withSuspension(watch.suspension)
+                                    .observe(call, watch.key, /* isBad= */ true)));
+        }
+    }
+
+    private final CourtFixture court = withRoll(5, 0, StockExchange.mount(key("authority")), Services.mount(Park::new));
     private final Party eve = court.seller("eve", 0);
     private final Party victim = court.party("victim", 100);
 
@@ -148,6 +167,27 @@ class SentenceTest {
         redeem(victim, promiseAndSpend(eve, 100, victim));
         court.pass(MONTH);
         assertEquals(List.of(150L, 0L), List.of(victim.balance(), eve.balance()));
+    }
+
+    @Test
+    void alarmLeavesASentenceByProofAsItIs() {
+        redeem(victim, promiseAndSpend(eve, 20, victim));
+        Optional<MemberRecord.Sentence> byProof = eve.record().integrity().sentence();
+        victim.client.call(new Watch(eve.key, Duration.ofDays(1)));
+
+        assertEquals(2, court.convictions().size());
+        assertEquals(byProof, eve.record().integrity().sentence());
+    }
+
+    @Test
+    void alarmLocksTheBondOfALeavingMemberUntilTheSentenceEnds() {
+        eve.client.call(new Leave());
+        court.pass(Duration.ofDays(1));
+        victim.client.call(new Watch(eve.key, MONTH));
+        court.pass(MONTH.minusHours(1));
+        assertEquals(0, eve.balance());
+        court.pass(Duration.ofHours(1));
+        assertEquals(100, eve.balance());
     }
 
     @Test
