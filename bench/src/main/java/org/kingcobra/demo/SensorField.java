@@ -75,7 +75,7 @@ public record SensorField(
     }
 
     /**
-     * Sensors that really measured this, in millionths of whatever unit.
+     * Sensors that really measured this, in millionths of any unit.
      *
      * @param ids of the sensors, which are called by their role and id
      */
@@ -105,7 +105,7 @@ public record SensorField(
         return (sensors.size() - 1) / 3;
     }
 
-    /** By so much a lie is off: beyond whatever anybody measured. */
+    /** The error of a false reading. It lies beyond all measured values. */
     long bias() {
         return highest() - lowest() + 1;
     }

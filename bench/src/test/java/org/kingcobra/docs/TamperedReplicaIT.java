@@ -29,7 +29,7 @@ import org.kingcobra.shop.Inventory.Restock;
 /** Runs the README's section on a faulty replica in a shell, with one process for each replica. Only the ports differ. */
 class TamperedReplicaIT {
     private static final String PRINTS = "# prints ";
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
     @TempDir
     private Path folder;
@@ -65,7 +65,7 @@ class TamperedReplicaIT {
                         System.getProperty("java.class.path")));
         Process shell = builder.start();
         shells.add(shell);
-        Awaitility.await().atMost(PATIENCE).until(() -> !shell.isAlive() || Files.exists(folder.resolve("typed")));
+        Awaitility.await().atMost(WAIT_MAX).until(() -> !shell.isAlive() || Files.exists(folder.resolve("typed")));
         assertTrue(shell.isAlive(), output());
     }
 
@@ -122,20 +122,20 @@ class TamperedReplicaIT {
     @Tag("nightly")
     void noOperationFailsWhileTheTamperedReplicaIsReplaced() throws IOException {
         type(commands().subList(0, 3));
-        Awaitility.await().atMost(PATIENCE).until(() -> run("status").out().contains("5 of 5 ready"));
+        Awaitility.await().atMost(WAIT_MAX).until(() -> run("status").out().contains("5 of 5 ready"));
         GroupConfig config = GroupConfig.load(config());
         try (Client alice = Clients.connect(config, config.identity("alice"), ClientOptions.DEFAULT)) {
             alice.awaitConnected();
             long startNanos = System.nanoTime();
             CompletableFuture<Long> namedNanos = CompletableFuture.supplyAsync(() -> {
                 Awaitility.await()
-                        .atMost(PATIENCE)
+                        .atMost(WAIT_MAX)
                         .until(() -> run("faults").out().contains("replica 3 signed false results"));
                 return System.nanoTime();
             });
             long operations = 0;
             do {
-                assertTrue(System.nanoTime() - startNanos < PATIENCE.toNanos(), "the replica is not replaced");
+                assertTrue(System.nanoTime() - startNanos < WAIT_MAX.toNanos(), "the replica is not replaced");
                 assertEquals(++operations, alice.call(new Restock("tea", 1)).free());
 
             } while (!namedNanos.isDone()

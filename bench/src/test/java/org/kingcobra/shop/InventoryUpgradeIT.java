@@ -58,8 +58,8 @@ import org.kingcobra.shop.Inventory.StockOf;
 class InventoryUpgradeIT {
     private static final int REPLICAS = 4;
     private static final int TEA = 1_000_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, (int) PATIENCE.toMillis());
+    private static final Duration WAIT_MAX = Duration.ofMinutes(3);
+    private static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT_MAX.toMillis());
 
     private final Path folder;
     private final Map<Integer, Process> processes = new TreeMap<>();
@@ -156,7 +156,7 @@ class InventoryUpgradeIT {
     }
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(PATIENCE).until(condition);
+        Awaitility.await().atMost(WAIT_MAX).until(condition);
     }
 
     @Test

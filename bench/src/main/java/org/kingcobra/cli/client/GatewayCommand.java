@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "gateway",
         description = {
             "Takes REQUEST lines from TCP or from a broker's queue.",
-            "The key of --as signs every request, whoever sent it."
+            "The key of --as signs the requests of all senders."
         },
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
