@@ -27,6 +27,7 @@ import org.kingcobra.bft.internal.order.Routing;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
@@ -74,18 +75,13 @@ class ReplyRouterTest {
         execute(envelope, 1, List.of());
     }
 
-    private void execute(ByteString envelope, int leafBytes, List<Digest> waitingOn) {
+    private void execute(ByteString envelope, int leafBytes, List<EnvelopeWork> work) {
         sequence++;
         Digest digest = Digest.of(envelope);
         List<Execution.Answer> leaves = List.of(new Execution.Answer(
                 Optional.of(CLIENT), Optional.empty(), ByteString.copyFrom(new byte[leafBytes]), digest.bytes()));
         Execution execution = new Execution(
-                sequence,
-                digest,
-                leaves,
-                Execution.tree(Replies.GENESIS.groupId(), sequence, leaves),
-                waitingOn,
-                List.of());
+                sequence, digest, leaves, Execution.tree(Replies.GENESIS.groupId(), sequence, leaves), work, List.of());
         router.onExecuted(
                 new DecidedBatch(sequence, List.of(envelope), List.of(digest)),
                 execution,
@@ -144,7 +140,7 @@ class ReplyRouterTest {
     void anEnvelopeThatStaysPendingIsAnsweredByAllAndAdmittedAgain() {
         ByteString envelope = envelope(0, 1, 2);
 
-        execute(envelope, 1, List.of(Digest.of(envelope)));
+        execute(envelope, 1, List.of(new EnvelopeWork(Digest.of(envelope), ALICE.id(), 0, false, false)));
 
         assertEquals(1, answers.size());
         assertFalse(router.onRequest(envelope));
