@@ -92,6 +92,7 @@ final class BatchExecution {
         workDone.add(new EnvelopeWork(
                 envelope.digest(),
                 envelope.client(),
+                envelope.bytes().size(),
                 stepsBefore - shares.left,
                 execution.hasProgressed(),
                 !isCutShort && !execution.isPutOff()));

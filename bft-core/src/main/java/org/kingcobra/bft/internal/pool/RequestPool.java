@@ -35,7 +35,10 @@ public final class RequestPool {
     /** The cost of a signature and an answer. Two bytes cost one more step. */
     private static final long ENVELOPE_STEPS = 2_048;
 
-    private static final int EXPENSIVE_KEYS_MAX = 4_096;
+    /** A new key is expected to fill its share with 32 KiB. */
+    private static final long NEW_KEY_STEPS_PER_KIB = EnvelopeWork.CLIENT_STEPS_MAX / 32;
+
+    private static final int KNOWN_KEYS_MAX = 4_096;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final int envelopesMax;
@@ -52,8 +55,8 @@ public final class RequestPool {
     /** The envelope that each peer has forwarded last. It is outside the limits. */
     private final TreeMap<Integer, Request> slots = new TreeMap<>();
 
-    /** The steps that a key's next envelope is expected to take. Cheap keys are left out. */
-    private final Map<ClientId, Long> expectedSteps = new LinkedHashMap<>();
+    /** The steps for each KiB that the keys' envelopes have taken lately, the least recent key first. */
+    private final Map<ClientId, Long> stepsPerKiB = new LinkedHashMap<>();
 
     private long bytes;
     private long arrivals;
@@ -172,7 +175,9 @@ public final class RequestPool {
     }
 
     private long costSteps(Request request) {
-        return ENVELOPE_STEPS + request.envelope().size() / 2 + expectedSteps.getOrDefault(request.client(), 0L);
+        long size = request.envelope().size();
+        long steps = stepsPerKiB.getOrDefault(request.client(), NEW_KEY_STEPS_PER_KIB) * size / 1_024;
+        return ENVELOPE_STEPS + size / 2 + Math.min(steps, EnvelopeWork.CLIENT_STEPS_MAX);
     }
 
     private void proposeOutOfTurn(List<Request> batch, Request request, long sequence) {
@@ -231,15 +236,15 @@ public final class RequestPool {
         releaseUpTo(sequence);
     }
 
+    /** The expectation rises at once, and falls by half at most. An envelope without progress can only raise it. */
     private void expect(EnvelopeWork done) {
-        long before = expectedSteps.getOrDefault(done.client(), 0L);
-        long steps = Math.max(done.steps(), done.hasProgressed() ? before / 2 : before);
-        expectedSteps.remove(done.client());
-        if (steps > ENVELOPE_STEPS && expectedSteps.size() == EXPENSIVE_KEYS_MAX) {
-            expectedSteps.remove(expectedSteps.keySet().iterator().next());
-        }
-        if (steps > ENVELOPE_STEPS) {
-            expectedSteps.put(done.client(), steps);
+        Long known = stepsPerKiB.remove(done.client());
+        long least = done.hasProgressed()
+                ? (known == null ? 0 : known / 2)
+                : (known == null ? NEW_KEY_STEPS_PER_KIB : known);
+        stepsPerKiB.put(done.client(), Math.max(least, done.steps() * 1_024 / done.bytes()));
+        if (stepsPerKiB.size() > KNOWN_KEYS_MAX) {
+            stepsPerKiB.remove(stepsPerKiB.keySet().iterator().next());
         }
     }
 

@@ -135,7 +135,7 @@ class ForwardingTest {
     void onlyAnExecutedOperationRestartsTheTimerOfAnUnfinishedEnvelope(boolean hasProgressed) {
         Batch batch = Scene.batch("1 long");
         EnvelopeWork work = new EnvelopeWork(
-                batch.digests().get(0), new ClientId(Digest.ZERO.bytes()), 1_000, hasProgressed, false);
+                batch.digests().get(0), new ClientId(Digest.ZERO.bytes()), 6, 1_000, hasProgressed, false);
         watch(follower.submit("1 long"));
         for (int now = 1; now <= TIMEOUT_MILLIS; now++) {
             advanceTo(now);

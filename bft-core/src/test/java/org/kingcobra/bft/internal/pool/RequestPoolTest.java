@@ -89,7 +89,13 @@ class RequestPoolTest {
                 left -= spent;
                 spentSteps.merge(request.client(), spent, Long::sum);
                 used.merge(request.client(), spent, Long::sum);
-                work.add(new EnvelopeWork(request.digest(), request.client(), spent, spent == needed, spent == needed));
+                work.add(new EnvelopeWork(
+                        request.digest(),
+                        request.client(),
+                        request.envelope().size(),
+                        spent,
+                        spent == needed,
+                        spent == needed));
                 if (spent == needed) {
                     finished.add(request.envelope().toStringUtf8());
                 }
@@ -179,6 +185,19 @@ class RequestPoolTest {
             assertEquals(i, leader.finishedOf("light"));
         }
         assertEquals(11, leader.finishedOf("heavy"));
+    }
+
+    @Test
+    void aNewKeyHasOneLargeEnvelopeInFlightUntilItHasProvedCheap() {
+        Leader leader = new Leader(1, text -> 100);
+        for (int i = 0; i < 20; i++) {
+            add(leader.pool, "a " + i + "x".repeat(40_000));
+        }
+        leader.propose();
+        assertEquals(1, leader.unexecuted.size());
+        leader.executeOne();
+        leader.propose();
+        assertEquals(WINDOW, leader.unexecuted.size());
     }
 
     @Property(tries = 50)
@@ -272,7 +291,7 @@ class RequestPoolTest {
         pool.executed(
                 1,
                 List.of(first.digest()),
-                List.of(new EnvelopeWork(first.digest(), first.client(), 0, false, false)),
+                List.of(new EnvelopeWork(first.digest(), first.client(), 3, 0, false, false)),
                 1);
         assertEquals(List.of(first), pool.take(2));
     }

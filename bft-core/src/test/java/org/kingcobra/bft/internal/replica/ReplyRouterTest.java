@@ -140,7 +140,10 @@ class ReplyRouterTest {
     void anEnvelopeThatStaysPendingIsAnsweredByAllAndAdmittedAgain() {
         ByteString envelope = envelope(0, 1, 2);
 
-        execute(envelope, 1, List.of(new EnvelopeWork(Digest.of(envelope), ALICE.id(), 0, false, false)));
+        execute(
+                envelope,
+                1,
+                List.of(new EnvelopeWork(Digest.of(envelope), ALICE.id(), envelope.size(), 0, false, false)));
 
         assertEquals(1, answers.size());
         assertFalse(router.onRequest(envelope));
