@@ -38,7 +38,7 @@ final class QueryDesk {
     /** To look up a coin whose holder is known. */
     private static final int HELD_COIN_STEPS = 8;
     /** Coins that are passed in one step. */
-    static final int PASSED_PER_STEP = 32;
+    static final int PASSED_PER_STEP = 10;
     /** To digest the smallest state and answer with the roots of its collections. */
     private static final int OPENING_STEPS = 16_384;
     /** To digest an open escrow's place in the state; a coin's and a participant's take one step. */
