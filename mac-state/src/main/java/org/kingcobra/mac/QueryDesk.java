@@ -37,8 +37,10 @@ final class QueryDesk {
     private static final int COIN_STEPS = 48;
     /** To look up a coin whose holder is known. */
     private static final int HELD_COIN_STEPS = 8;
-    /** Coins that are passed in one step. */
-    static final int PASSED_PER_STEP = 10;
+        /** Coins that a payment passes in one step. It cannot go on in another command, so it is charged at the best speed. */
+    static final int PASSED_PER_STEP = 32;
+    /** Coins that a query passes in one step. */
+    private static final int QUERIED_PER_STEP = 10;
     /** To digest the smallest state and answer with the roots of its collections. */
     private static final int OPENING_STEPS = 16_384;
     /** To digest an open escrow's place in the state; a coin's and a participant's take one step. */
@@ -96,7 +98,7 @@ final class QueryDesk {
         int all = state.coins.count() + 1;
         int coin = (int) Math.min(all, Math.max(1, query.fromSerial()));
         int end = holder == 0 ? coin : (int) Math.min(all, (long) coin + PASSED_MAX);
-        state.work.spend(PARTICIPANT_STEPS + (end - coin) / PASSED_PER_STEP);
+        state.work.spend(PARTICIPANT_STEPS + (end - coin) / QUERIED_PER_STEP);
         int next = state.coins.find(holder, coin, end);
         for (; next < end && held.size() < LedgerQueries.ASKED_MAX; next = state.coins.find(holder, next + 1, end)) {
             state.work.spend(HELD_COIN_STEPS);
