@@ -120,6 +120,8 @@ class DrawnSchedulesTest {
         assertTrue(byzantine >= schedules * 3 / 10, "with f Byzantine seats: " + byzantine);
         assertTrue(pipelined >= schedules / 2, "with W > 1: " + pipelined);
         assertAtLeast(reached, schedules, Mark.LEADER_CHANGED, 30);
+        assertAtLeast(reached, schedules, Mark.LEADER_REPLACED, 30);
+        assertAtLeast(reached, schedules, Mark.TERM_COMPLETED, 30);
         assertAtLeast(reached, schedules, Mark.STATE_TRANSFERRED, 10);
         assertAtLeast(reached, schedules, Mark.RESTARTED_FROM_DISK, 10);
         assertAtLeast(reached, schedules, Mark.CRASHED_IN_LEADER_CHANGE, 2);

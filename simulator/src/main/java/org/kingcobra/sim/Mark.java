@@ -10,6 +10,10 @@ public enum Mark {
     LEADER_CHANGED,
     /** After one or more that did not start: the next leader failed too. */
     LEADER_CHANGED_TWICE,
+    /** A correct replica has left a leader that it suspected of a fault. */
+    LEADER_REPLACED,
+    /** A correct replica has left a leader without such a suspicion. */
+    TERM_COMPLETED,
     CHECKPOINT_SIGNED,
     /** At a multiple of K, because too little was logged since the last one. */
     CHECKPOINT_DEFERRED,

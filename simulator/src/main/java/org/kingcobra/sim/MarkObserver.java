@@ -11,6 +11,7 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
+import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
@@ -93,6 +94,9 @@ final class MarkObserver implements Observer {
     @Override
     public void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {
         group.reach(Mark.DECIDED);
+        if (!group.isFaulty(seat)) {
+            group.replica(seat).order().ifPresent(this::markTerms);
+        }
         if (group.replica(seat)
                 .host()
                 .filter(host -> host.agreedTimeMicros() > 0)
@@ -102,6 +106,15 @@ final class MarkObserver implements Observer {
         if (batch.sequence() > markedSequence) {
             markedSequence = batch.sequence();
             group.replica(seat).host().map(ReplicaHost::faultRecord).ifPresent(this::mark);
+        }
+    }
+
+    private void markTerms(OrderingReplica order) {
+        if (order.replacedLeaders() > 0) {
+            group.reach(Mark.LEADER_REPLACED);
+        }
+        if (order.completedTerms() > 0) {
+            group.reach(Mark.TERM_COMPLETED);
         }
     }
 

@@ -118,7 +118,7 @@ class RunningGroupIT {
             replicas.get(1).crash();
             awaitText(monitor, "/readyz", "503 no_quorum");
             assertTrue(get(monitor, "/livez").startsWith("200"));
-            assertTrue(metrics.count(ReplicaMetrics.Count.LEADER_CHANGES) > 0);
+            assertTrue(metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS) > 0, "a planned stop is a hand-over");
             replicas.get(3).crash();
             assertEquals("503 stopped", get(monitor, "/livez"));
         }

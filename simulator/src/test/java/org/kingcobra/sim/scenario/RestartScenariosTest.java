@@ -106,7 +106,7 @@ class RestartScenariosTest {
         for (long delay = 0; delay < 60_000; delay += 2_000) {
             // of seven: one that has forgotten, and one that crashes for good while it is seated
             Stage stage = Stage.of(delay, 7).crash(6, 5_000).restart(6, 10_000, DiskOutcome.LOST_DIRECTORY);
-            stage.crash(1, 10_000 + delay).survives();
+            stage.crash(0, 10_000 + delay).survives();
             assertTrue(stage.isSeatedAnew(6), () -> "still without a seat: " + stage);
         }
     }
