@@ -151,6 +151,18 @@ class LeaderTermsTest {
         assertTrue(run.pauseMicros < 10 * DELAY_MICROS, () -> run.pauseMicros + " us");
     }
 
+    /** The pending envelopes must reach the next leader together. Forwarding them one by one would take 64 rounds. */
+    @Test
+    @Tag("full")
+    void aHandOverCostsManyClientsAFewDelaysToo() {
+        Run steady = new Run(64, SETTINGS.withTermMicros(2 * TERM_MICROS)).forTerms(1.4);
+        Run run = new Run(64, SETTINGS).forTerms(1.4);
+        assertEquals(List.of(0, 1), run.leaders);
+        double lostDelays = 1.4 * TERM_MICROS * (1 - run.answers / (double) steady.answers) / DELAY_MICROS;
+        System.out.printf("a hand-over costs 64 clients %.1f message delays%n", lostDelays);
+        assertTrue(lostDelays < 10, () -> lostDelays + " delays");
+    }
+
     @Test
     void theTurnOfAKilledReplicaCostsOneFastFailover() {
         Run run = new Run(1, SETTINGS);
