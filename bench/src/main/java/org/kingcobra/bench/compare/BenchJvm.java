@@ -25,6 +25,7 @@ public final class BenchJvm implements AutoCloseable {
     private final TemporaryFolder folder = TemporaryFolder.create();
     private final Path log = folder.path().resolve("output.log");
     private final Process process;
+    private final Thread onInterrupt = new Thread(this::end, "bench-cleanup");
 
     /**
      * Starts the JVM. It runs the harness of this build.
@@ -49,6 +50,7 @@ public final class BenchJvm implements AutoCloseable {
             folder.close();
             throw new LoadFailedException("cannot start a JVM: " + e, e);
         }
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
     }
 
     /** The group starts with the first window, and runs until {@link #stopGroups}. */
@@ -101,6 +103,15 @@ public final class BenchJvm implements AutoCloseable {
 
     @Override
     public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(onInterrupt);
+        } catch (IllegalStateException shuttingDown) {
+            return; // The hook cleans up.
+        }
+        end();
+    }
+
+    private void end() {
         process.destroyForcibly().onExit().join();
         folder.close();
     }
