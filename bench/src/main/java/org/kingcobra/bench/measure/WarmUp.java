@@ -8,11 +8,12 @@ public final class WarmUp {
 
     private WarmUp() {}
 
-    /** Runs windows until the JIT compiler takes less than a tenth of the CPU time in one, and 20 at most. */
+    /** Runs windows until the JIT compiler takes less than a tenth of the CPU time or of one core, and 20 at most. */
     public static void run(Contest.Entrant entrant, long windowNanos) {
         for (int i = 0; i < WINDOWS_MAX; i++) {
             CpuTime cpu = entrant.measure(windowNanos).cpu();
-            if (cpu.compilerNanos() >= 0 && cpu.compilerNanos() < COMPILER_SHARE_MAX * cpu.nanos()) {
+            if (cpu.compilerNanos() >= 0
+                    && cpu.compilerNanos() < COMPILER_SHARE_MAX * Math.max(cpu.nanos(), windowNanos)) {
                 return;
             }
         }
