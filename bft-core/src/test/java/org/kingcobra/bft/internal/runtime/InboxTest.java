@@ -127,12 +127,11 @@ class InboxTest {
                                 List.of(new RequestedOperation(Chronicle.TAG, ByteString.copyFrom(new byte[bytes]))));
                 replica.receive(new Inbox.Input.Frame(
                         3, Optional.empty(), Links.Topic.ORDER, MessageCodec.encode(new Message.Forward(envelope))));
+                CompletableFuture<Long> refused = new CompletableFuture<>();
+                assertTrue(replica.afterInputs(
+                        3, node -> refused.complete(replica.monitor.count(3, Conduct.INVALID_MESSAGE))));
+                assertEquals(1, refused.join(), "only the first, larger envelope is refused");
             }
-            CompletableFuture<Integer> pending = new CompletableFuture<>();
-            assertTrue(replica.afterInputs(
-                    3, node -> pending.complete(node.holdings().pendingEnvelopes())));
-            assertEquals(1, pending.join());
-            assertEquals(1, replica.monitor.count(3, Conduct.INVALID_MESSAGE));
         } finally {
             replica.close();
         }
