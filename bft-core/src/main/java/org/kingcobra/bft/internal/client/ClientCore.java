@@ -446,6 +446,15 @@ public final class ClientCore<C> {
             choice.passOver(fault.replica(), nowMicros);
             addAccusation(fault, nowMicros);
         }
+        // The group can judge such an answer by its own record of the batch.
+        sent.answered(first)
+                .ifPresent(done -> done.collector()
+                        .unrefuted()
+                        .forEach(told -> addAccusation(
+                                told.replica(),
+                                ReplicaFault.Kind.LEFT_OUT_A_BATCH,
+                                told.reply().toByteString(),
+                                nowMicros)));
         outcome.ifPresent(effects::add);
         ReceiptCollector<C> receipt = receipts.get(first);
         if (receipt != null) {
@@ -459,7 +468,12 @@ public final class ClientCore<C> {
     private Optional<ClientEffect<C>> collect(
             OutgoingEnvelope<C> envelope, int replica, SignedReply reply, long nowMicros) {
         ReplyCollector collector = envelope.collector();
-        long afterFirstMicros = envelope.answeredAt(nowMicros);
+        boolean isNamed = configuration.votes(replica) && envelope.names(replica);
+        if (!isNamed && sent.isAtLeaderOnly(envelope) && choice.isPassedOver(replica, nowMicros)) {
+            return Optional.empty();
+        }
+        // An early false answer must not shorten the wait for the correct replicas.
+        long afterFirstMicros = isNamed || !sent.isAtLeaderOnly(envelope) ? envelope.answeredAt(nowMicros) : 0;
         if (isAwaited(envelope, replica)) {
             choice.onAnswer(replica, afterFirstMicros, nowMicros);
         }
@@ -473,7 +487,9 @@ public final class ClientCore<C> {
         if (!isDone) {
             return Optional.empty();
         }
-        choice.onRoundTrip(Math.max(0, nowMicros - afterFirstMicros - envelope.sentMicros()));
+        if (!collector.isDisputed()) {
+            choice.onRoundTrip(Math.max(0, nowMicros - afterFirstMicros - envelope.sentMicros()));
+        }
         return Optional.of(finish(envelope, nowMicros));
     }
 
@@ -484,21 +500,26 @@ public final class ClientCore<C> {
     }
 
     private void addAccusation(ReplicaFault fault, long nowMicros) {
+        if (fault.isProof()) {
+            addAccusation(fault.replica(), fault.kind(), fault.evidence(), nowMicros);
+        }
+    }
+
+    private void addAccusation(int replica, ReplicaFault.Kind kind, ByteString evidence, long nowMicros) {
+
         Optional<ClientId> accused = io.configuration()
-                .key(fault.replica())
-                .filter(key ->
-                        nowMicros - accusedMicros.row(key).getOrDefault(fault.kind(), nowMicros - ACCUSE_AGAIN_MICROS)
-                                >= ACCUSE_AGAIN_MICROS);
-        if (hasEnded || !fault.isProof() || accused.isEmpty()) {
+                .key(replica)
+                .filter(key -> nowMicros - accusedMicros.row(key).getOrDefault(kind, nowMicros - ACCUSE_AGAIN_MICROS)
+                        >= ACCUSE_AGAIN_MICROS);
+        if (hasEnded || accused.isEmpty()) {
             return;
         }
         try {
             ByteString command = HostCommands.accuseOfReply(
-                    SignedReply.parseFrom(fault.evidence()),
-                    Math.min(ACCUSED_REPLY_BYTES_MAX, settings.envelopeBytes()));
+                    SignedReply.parseFrom(evidence), Math.min(ACCUSED_REPLY_BYTES_MAX, settings.envelopeBytes()));
 
             if (command.size() <= ACCUSED_REPLY_BYTES_MAX) { // A malformed attestation may have any size.
-                accusedMicros.put(accused.get(), fault.kind(), nowMicros);
+                accusedMicros.put(accused.get(), kind, nowMicros);
                 add(new RequestedOperation(HostCommands.TAG, command), io.accuser());
             }
         } catch (InvalidProtocolBufferException e) {

@@ -188,6 +188,10 @@ final class ReplicaChoice {
         envelopesUntilTry = 0;
     }
 
+    boolean isPassedOver(int replica, long nowMicros) {
+        return passedOverUntilMicros.getOrDefault(replica, Long.MIN_VALUE) > nowMicros;
+    }
+
     /** The replica is not named for a while, if f+1 others are left. */
     void passOver(int replica, long nowMicros) {
         passedOverUntilMicros.put(replica, nowMicros + PASS_OVER_MICROS);

@@ -148,6 +148,8 @@ public final class ReplyCollector {
         Optional<ReplicaAnswer> news = answers.add(replica, reply);
         if (isAudited) {
             answers.verify(any -> true);
+        } else if (!sequenceMatters && accepted.isEmpty() && !trustsLink.test(replica)) {
+            answers.verify(own -> own.replica() == replica); // The link may be trusted later, under another key.
         }
         isDisputed = isDisputed || answers.differ();
         boolean isAccepted = accepted.isEmpty()
@@ -199,6 +201,19 @@ public final class ReplyCollector {
     /** Answers that a correct replica does not give, and that were not found before; none before something is accepted. */
     public List<Contradictions.Found> contradictions() {
         return accepted().map(contradictions::find).orElse(List.of());
+    }
+
+    /** Signed answers that name a batch and contradict the accepted one, but that no f+1 signed answers have refuted. */
+    List<ReplicaAnswer> unrefuted() {
+        if (!isDisputed || accepted.isEmpty()) {
+            return List.of();
+        }
+        Predicate<ReplicaAnswer> isFalse = answer -> answer.sequence() != SignedReplies.NO_BATCH
+                && !contradictions.reported.containsEntry(Kind.CONTRADICTS_ITS_BATCH, answer.replica())
+                && Contradictions.contradicts(
+                        answer.leaf(), accepted.orElseThrow().leaf());
+        answers.verify(isFalse);
+        return answers.stream().filter(isFalse).toList();
     }
 
     private boolean isSupported(ReplicaAnswer answer, int replicas) {

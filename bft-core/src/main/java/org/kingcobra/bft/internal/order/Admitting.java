@@ -49,7 +49,7 @@ public final class Admitting {
     /** On a client's request, if it is valid and the pool has room: keep it. Otherwise say why not. */
     Admission onRequest(ByteString envelope) {
         Digest digest = Digest.of(envelope);
-        if (dropsAsOvertaken(digest)) {
+        if (dropsAsOvertaken(envelope, digest)) {
             return Admission.ANSWERED;
         } else if (pool.find(digest).isPresent()) {
             long lateMicros = pool.arrivedMicros(digest) + state.settings.leaderTimeoutMicros() / 2;
@@ -78,9 +78,12 @@ public final class Admitting {
     /**
      * A lagging replica gets most requests after their decisions. If it verified and answered each again, it would work
      * harder than its peers and never catch up. A client that has missed the answer gets it on its next try.
+     * An envelope that went to the leader alone comes here only because its client lacks answers.
      */
-    private boolean dropsAsOvertaken(Digest digest) {
-        return overtaken.remove(digest) && !overtakenAnswers.take(state.me, 1, state.nowMicros);
+    private boolean dropsAsOvertaken(ByteString envelope, Digest digest) {
+        return overtaken.remove(digest)
+                && Routing.of(envelope).filter(Routing::isToLeader).isEmpty()
+                && !overtakenAnswers.take(state.me, 1, state.nowMicros);
     }
 
     /** On FORWARD, if the envelope is valid and no stranger's: put it into the peer's slot. It runs no timer. */

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.HostCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Routing;
@@ -160,6 +161,54 @@ class ClientRoutingTest {
 
         take();
         assertFalse(isAnswered());
+    }
+
+    @Test
+    void anUnsignedAnswerDoesNotCountOnceItsLinkIsTrustedLater() {
+        core = newCore(false);
+        Sent first = send();
+        Sent second = send();
+        answerUnsigned(second, 3);
+        answer(first, 0, "true");
+        answer(first, 3, "true");
+        take();
+        answer(second, 0, "true");
+        take();
+        assertFalse(isAnswered());
+    }
+
+    /** The group judges the reply by its own record of the batch. */
+    @Test
+    void aFalseAnswerIsAccusedAlthoughTheOthersNoLongerSignItsBatch() {
+        Sent sent = send();
+        answer(sent, sent.named.get(0), "true");
+        answer(sent, sent.named.get(1), "false");
+        int other = asked().get(0);
+        core.receive(
+                other,
+                Replies.signed(other, sent.number + 1, Replies.reply(ALICE.id(), sent.number, "true")),
+                nowMicros);
+        take();
+        assertTrue(isAnswered());
+        assertTrue(effects.stream()
+                .anyMatch(effect -> effect instanceof ClientEffect.Send<String> send
+                        && send.operations().get(0).service() == HostCommands.TAG));
+    }
+
+    @Test
+    void junkFromAReplicaThatIsPassedOverCostsNothing() {
+        Sent first = send();
+        int faulty = first.named.get(0);
+        answer(first, faulty, "false");
+        allBut(List.of(faulty)).forEach(replica -> answer(first, replica, "true"));
+        Sent next = send();
+        answerUnsigned(next, faulty);
+        core.receive(
+                faulty, Replies.forged(faulty, next.number, Replies.reply(ALICE.id(), next.number, "junk")), nowMicros);
+        verifications = 0;
+        next.named.forEach(replica -> answer(next, replica, "true"));
+        assertEquals(List.of(), asked());
+        assertEquals(0, verifications);
     }
 
     @Test

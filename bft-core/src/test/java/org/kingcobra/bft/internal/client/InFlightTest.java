@@ -16,7 +16,7 @@ class InFlightTest {
 
     private void answer(long first, boolean hasExpired) {
         ReplyCollector collector = ReplyCollector.ofReplies(
-                () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
+                () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> true);
         var envelope = new InFlight.OutgoingEnvelope<String>(ByteString.EMPTY, first, List.of(), collector);
         sent.put(envelope);
         sent.finish(envelope, List.of(Reply.DONE), hasExpired);
