@@ -4,7 +4,7 @@ import static org.kingcobra.planted.PlantedBug.bug;
 
 import java.util.List;
 
-/** Slips around consensus: in reconfiguration, log cuts, reads and boots. */
+/** Slips around consensus: in reconfiguration, log cuts, reads, admission and boots. */
 final class OperationBugs {
     private static final String INTERNAL = "org.kingcobra.bft.internal.";
 
@@ -83,7 +83,15 @@ final class OperationBugs {
                                 """)));
     }
 
-    static List<PlantedBug> boots() {
+    static List<PlantedBug> admission() {
+return List.of(
+bug("progress-does-not-restart-the-timer", "a follower times its oldest envelope until all of it is executed",
+new Edit(INTERNAL + "pool.RequestPool", ".ifPresent(oldest -> restartTimer(nowMicros));", ".isPresent();")),
+bug("served-envelope-keeps-its-turn", "an unfinished envelope keeps its turn, although the batch has worked for it",
+new Edit(INTERNAL + "pool.RequestPool", "/* keepsTurn= */ !done.hasProgressed()", "/* keepsTurn= */ true")));
+}
+
+static List<PlantedBug> boots() {
         return List.of(
                 bug(
                         "first-boot-token-kept",

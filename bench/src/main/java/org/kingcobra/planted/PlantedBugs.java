@@ -17,7 +17,7 @@ public final class PlantedBugs {
             .addAll(OperationBugs.reconfiguration())
             .addAll(OperationBugs.logCuts())
             .addAll(OperationBugs.reads())
-            .addAll(OperationBugs.boots())
+            .addAll(OperationBugs.admission()).addAll(OperationBugs.boots())
             .addAll(ServiceBugs.host())
             .addAll(ServiceBugs.instancesAndTime())
             .addAll(ServiceBugs.convictions())

@@ -1,4 +1,7 @@
 package org.kingcobra.sim;
+import org.kingcobra.sim.check.FairShares;
+import org.kingcobra.sim.check.FullTerms;
+import org.kingcobra.sim.check.CalmPeriod;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
@@ -43,7 +46,10 @@ final class RunChecks implements Observer {
     private final Checks checks;
     private final @Nullable Message[] latest;
 
-    RunChecks(SimGroup group) {
+    /** Promises no speed. */
+RunChecks(SimGroup group) { this(group, CalmPeriod.NONE); }
+
+RunChecks(SimGroup group, CalmPeriod calm) {
         this.group = group;
         this.latest = new Message[group.seats()];
         Facts facts = new Facts(
@@ -63,7 +69,7 @@ final class RunChecks implements Observer {
                 group.session().model(),
                 (findings, order) -> ImmutableList.<Check>builder()
                         .addAll(group.session().invariants(findings, order))
-                        .add(new ServiceExceptions(group.workload()::expects, findings))
+                        .add(new FullTerms(facts, calm, findings)).add(new FairShares(facts, calm, findings)).add(new ServiceExceptions(group.workload()::expects, findings))
                         .build());
     }
 

@@ -126,7 +126,7 @@ public final class Simulation {
                                 .withInstances(scenario.load().instances()),
                         scenario.settings(),
                         scenario.deployment()));
-        RunChecks checks = new RunChecks(group);
+        RunChecks checks = new RunChecks(group, Calm.period(scenario, workload));
         group.observe(checks);
         group.observe(new MarkObserver(group));
         if (watcher != NOBODY) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that must never be.
  *
- * @param invariant I1 to I24, or I0 for a bug of our own that stopped somebody
+ * @param invariant I1 to I26, or I0 for a bug of our own that stopped somebody
  * @param node where it was seen: a seat, or a client after the seats; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it is about; 0 if about none
  * @param what one sentence
@@ -44,11 +44,13 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             "what the test itself says holds after every operation",
             "a service switches only to a version that all voters have announced, or a quorum after the authority's order",
             "a new release can continue the history of the earlier one",
-            "the group's record convicts no honest replica");
+            "the group's record convicts no honest replica",
+"with timely links and no faulty replica, no leader is replaced before its term ends",
+"with timely links and no faulty replica, each correct client gets its share");
 
     public Violation {
         checkArgument(
-                invariant.matches("I([0-9]|1[0-9]|2[0-4])"), "expected an invariant from I0 to I24, got %s", invariant);
+                invariant.matches("I([0-9]|1[0-9]|2[0-6])"), "expected an invariant from I0 to I26, got %s", invariant);
         details = ImmutableList.copyOf(details);
     }
 
