@@ -56,8 +56,15 @@ final class FairQueue {
         return fifo == null ? 0 : fifo.byArrival.size();
     }
 
+    /** Adds a new envelope, or an unfinished one that has had its turn. As the first of its FIFO, it pays for the next. */
     void add(Pending envelope) {
-        add(envelope, virtualTime + cost.applyAsLong(envelope), 0);
+        Fifo fifo = byClient.get(envelope.request().client());
+        boolean overtakes = fifo != null && envelope.arrival() < fifo.first().arrival();
+        long steps = cost.applyAsLong(envelope);
+        add(envelope, virtualTime + steps, 0);
+        if (overtakes) {
+            charge(envelope.request().client(), steps);
+        }
     }
 
     /** Adds an envelope again that a batch had no room for. It keeps its turn, and its key gets back what it has paid. */
