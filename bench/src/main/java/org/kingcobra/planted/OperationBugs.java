@@ -84,14 +84,24 @@ final class OperationBugs {
     }
 
     static List<PlantedBug> admission() {
-return List.of(
-bug("progress-does-not-restart-the-timer", "a follower times its oldest envelope until all of it is executed",
-new Edit(INTERNAL + "pool.RequestPool", ".ifPresent(oldest -> restartTimer(nowMicros));", ".isPresent();")),
-bug("served-envelope-keeps-its-turn", "an unfinished envelope keeps its turn, although the batch has worked for it",
-new Edit(INTERNAL + "pool.RequestPool", "/* keepsTurn= */ !done.hasProgressed()", "/* keepsTurn= */ true")));
-}
+        return List.of(
+                bug(
+                        "progress-does-not-restart-the-timer",
+                        "a follower times its oldest envelope until all of it is executed",
+                        new Edit(
+                                INTERNAL + "pool.RequestPool",
+                                ".ifPresent(oldest -> restartTimer(nowMicros));",
+                                ".isPresent();")),
+                bug(
+                        "served-envelope-keeps-its-turn",
+                        "an unfinished envelope keeps its turn, although the batch has worked for it",
+                        new Edit(
+                                INTERNAL + "pool.RequestPool",
+                                "/* keepsTurn= */ !done.hasProgressed()",
+                                "/* keepsTurn= */ true")));
+    }
 
-static List<PlantedBug> boots() {
+    static List<PlantedBug> boots() {
         return List.of(
                 bug(
                         "first-boot-token-kept",

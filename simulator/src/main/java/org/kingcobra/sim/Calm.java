@@ -1,15 +1,15 @@
 package org.kingcobra.sim;
-import org.kingcobra.sim.workload.Workload;
-import org.kingcobra.sim.check.CalmPeriod;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Scenario.Deployment;
+import org.kingcobra.sim.check.CalmPeriod;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
+import org.kingcobra.sim.workload.Workload;
 
 /** A run is calm while its links are timely and no replica is faulty. Clients may do anything meanwhile. */
 final class Calm {
@@ -19,33 +19,36 @@ final class Calm {
     private static final int ENVELOPES_PER_TIMEOUT = 16;
 
     /** An exponential delay exceeds so many means once in 160,000 times. */
-private static final int MEANS = 12;
+    private static final int MEANS = 12;
 
-private Calm() {}
+    private Calm() {}
 
-/** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
-static CalmPeriod period(Scenario scenario, Workload workload) {
-if (scenario.deployment().reconfigures() || scenario.deployment().hasEmptyFolders() || workload.isUpgraded()) {
-return CalmPeriod.NONE;
-}
-long untilMicros = Long.MAX_VALUE;
-LinkPolicy worst = LinkPolicy.CALM;
-for (Fault fault : scenario.plan().faults()) {
-if (fault instanceof Fault.Byzantine || fault instanceof Fault.Twins) {
-return CalmPeriod.NONE;
-} else if (fault instanceof Fault.Links links && isTimely(links)) {
-worst = worst.and(links.policy());
-} else if (!(fault instanceof Fault.ClientFault)) {
-untilMicros = Math.min(untilMicros, fault.during().fromMicros());
-}
-}
-return new CalmPeriod(untilMicros, worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(), CostModel.STEP_NANOS);
-}
+    /** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
+    static CalmPeriod period(Scenario scenario, Workload workload) {
+        if (scenario.deployment().reconfigures() || scenario.deployment().hasEmptyFolders() || workload.isUpgraded()) {
+            return CalmPeriod.NONE;
+        }
+        long untilMicros = Long.MAX_VALUE;
+        LinkPolicy worst = LinkPolicy.CALM;
+        for (Fault fault : scenario.plan().faults()) {
+            if (fault instanceof Fault.Byzantine || fault instanceof Fault.Twins) {
+                return CalmPeriod.NONE;
+            } else if (fault instanceof Fault.Links links && isTimely(links)) {
+                worst = worst.and(links.policy());
+            } else if (!(fault instanceof Fault.ClientFault)) {
+                untilMicros = Math.min(untilMicros, fault.during().fromMicros());
+            }
+        }
+        return new CalmPeriod(
+                untilMicros, worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(), CostModel.STEP_NANOS);
+    }
 
-/** A burst of delays is a fault, and the usual delays of a run are none. */
-private static boolean isTimely(Fault.Links links) {
-return links.during().fromMicros() == 0 && links.policy().lossPpm() == 0 && links.policy().corruptionPpm() == 0;
-}
+    /** A burst of delays is a fault, and the usual delays of a run are none. */
+    private static boolean isTimely(Fault.Links links) {
+        return links.during().fromMicros() == 0
+                && links.policy().lossPpm() == 0
+                && links.policy().corruptionPpm() == 0;
+    }
 
     /** The scenario without the faults of replicas and links, with the timeouts of production, and with eager clients. */
     static Scenario of(Scenario drawn) {
@@ -53,7 +56,9 @@ return links.during().fromMicros() == 0 && links.policy().lossPpm() == 0 && link
         faults.removeIf(fault -> !(fault instanceof Fault.ClientFault));
         faults.add(0, new Fault.Links(TimeSpan.ever(), LinkPolicy.CALM));
         long timeout = LEADER_TIMEOUT_MICROS;
-        OrderSettings settings = drawn.settings().withTimersMicros(timeout, timeout / 2, 5 * timeout).withTermMicros(Math.max(2 * timeout, drawn.settings().termMicros()));
+        OrderSettings settings = drawn.settings()
+                .withTimersMicros(timeout, timeout / 2, 5 * timeout)
+                .withTermMicros(Math.max(2 * timeout, drawn.settings().termMicros()));
         ClientLoad load = drawn.load();
         Deployment deployment = drawn.deployment();
         return new Scenario(

@@ -1,7 +1,4 @@
 package org.kingcobra.sim;
-import org.kingcobra.sim.check.FairShares;
-import org.kingcobra.sim.check.FullTerms;
-import org.kingcobra.sim.check.CalmPeriod;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
@@ -22,6 +19,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.CalmPeriod;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Check.Answered;
 import org.kingcobra.sim.check.Check.Ending;
@@ -36,6 +34,8 @@ import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.check.Checks;
 import org.kingcobra.sim.check.Facts;
 import org.kingcobra.sim.check.Facts.SeatView;
+import org.kingcobra.sim.check.FairShares;
+import org.kingcobra.sim.check.FullTerms;
 import org.kingcobra.sim.check.ServiceExceptions;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.kernel.SimDisk;
@@ -47,9 +47,11 @@ final class RunChecks implements Observer {
     private final @Nullable Message[] latest;
 
     /** Promises no speed. */
-RunChecks(SimGroup group) { this(group, CalmPeriod.NONE); }
+    RunChecks(SimGroup group) {
+        this(group, CalmPeriod.NONE);
+    }
 
-RunChecks(SimGroup group, CalmPeriod calm) {
+    RunChecks(SimGroup group, CalmPeriod calm) {
         this.group = group;
         this.latest = new Message[group.seats()];
         Facts facts = new Facts(
@@ -69,7 +71,9 @@ RunChecks(SimGroup group, CalmPeriod calm) {
                 group.session().model(),
                 (findings, order) -> ImmutableList.<Check>builder()
                         .addAll(group.session().invariants(findings, order))
-                        .add(new FullTerms(facts, calm, findings)).add(new FairShares(facts, calm, findings)).add(new ServiceExceptions(group.workload()::expects, findings))
+                        .add(new FullTerms(facts, calm, findings))
+                        .add(new FairShares(facts, calm, findings))
+                        .add(new ServiceExceptions(group.workload()::expects, findings))
                         .build());
     }
 

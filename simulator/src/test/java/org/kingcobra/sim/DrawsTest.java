@@ -47,15 +47,16 @@ class DrawsTest {
     }
 
     /** One envelope here takes longer than the leader timeout. I25 and I26 judge the run. */
-@Test
-void expensiveEnvelopesCostNoLeaderItsTerm() {
-SimReport report = run("7:heavy:1.3.2.1048576.4.1000000.500000.5000000:1.60.16.62500:0:within:none", new Observer() {});
+    @Test
+    void expensiveEnvelopesCostNoLeaderItsTerm() {
+        SimReport report =
+                run("7:heavy:1.3.2.1048576.4.1000000.500000.5000000:1.60.16.62500:0:within:none", new Observer() {});
 
-assertTrue(report.virtualMicros() > 1_500_000, "expected a seed with an expensive client");
-}
+        assertTrue(report.virtualMicros() > 1_500_000, "expected a seed with an expensive client");
+    }
 
-@Test
-void emptyFoldersBootOnceAndALostFolderIsRecognised() {
+    @Test
+    void emptyFoldersBootOnceAndALostFolderIsRecognised() {
         SimReport report = run(
                 "1:counter:" + SETTINGS + "1.6.1.2000000:12000000:within.EMPTY:"
                         + "crash,2,10000000+restart,2,10100000,LOST_DIRECTORY",

@@ -1,8 +1,8 @@
 package org.kingcobra.sim.check;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
-import org.kingcobra.bft.internal.execution.Execution;
 
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 
 /**
  * The start of a run, for as long as its links are timely and no replica is faulty. Only then is speed promised (I25, I26).
@@ -20,9 +20,11 @@ public record CalmPeriod(long untilMicros, long linkMicros, long stepNanos) {
     /** Frames, signatures, syncs and a preempted thread, for one batch. */
     private static final long BATCH_OVERHEAD_MICROS = 4_000;
 
-    static long steps(Execution batch) { return batch.work().stream().mapToLong(EnvelopeWork::steps).sum(); }
+    static long steps(Execution batch) {
+        return batch.work().stream().mapToLong(EnvelopeWork::steps).sum();
+    }
 
-/** The time from one batch to the next, where none has more steps than these. */
+    /** The time from one batch to the next, where none has more steps than these. */
     long batchMicros(long steps) {
         return Math.min(BATCH_WORK_MICROS_MAX, steps * stepNanos / 1_000) + linkMicros + BATCH_OVERHEAD_MICROS;
     }

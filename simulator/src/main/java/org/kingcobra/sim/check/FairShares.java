@@ -94,7 +94,8 @@ public final class FairShares implements Check {
 
     private void judge(long atMicros, Waiting client) {
         int turns = keys.size() + facts.replicas();
-        client.isExcused |= (long) client.pending.size() * turns > facts.settings().pendingEnvelopesMax();
+        client.isExcused |=
+                (long) client.pending.size() * turns > facts.settings().pendingEnvelopesMax();
         long roundMicros = (turns + facts.settings().window()) * calm.batchMicros(batchStepsMax)
                 + facts.settings().leaderTimeoutMicros() / 4;
         long waitedMicros = atMicros - client.sinceMicros;

@@ -38,7 +38,8 @@ public final class FullTerms implements Check {
 
     private void judge(long atMicros, int seat, Slot next) {
         long termsMicros = (next.regency() - regency) * facts.settings().termMicros();
-        if (atMicros - sinceMicros < termsMicros && calm.hasTimeFor(batchStepsMax, facts.settings(), facts.replicas())) {
+        if (atMicros - sinceMicros < termsMicros
+                && calm.hasTimeFor(batchStepsMax, facts.settings(), facts.replicas())) {
             findings.add(new Violation(
                     "I25",
                     atMicros,

@@ -45,8 +45,8 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             "a service switches only to a version that all voters have announced, or a quorum after the authority's order",
             "a new release can continue the history of the earlier one",
             "the group's record convicts no honest replica",
-"with timely links and no faulty replica, no leader is replaced before its term ends",
-"with timely links and no faulty replica, each correct client gets its share");
+            "with timely links and no faulty replica, no leader is replaced before its term ends",
+            "with timely links and no faulty replica, each correct client gets its share");
 
     public Violation {
         checkArgument(

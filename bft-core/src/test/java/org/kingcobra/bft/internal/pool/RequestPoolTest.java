@@ -1,5 +1,4 @@
 package org.kingcobra.bft.internal.pool;
-import java.util.Collections;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +8,7 @@ import static org.kingcobra.bft.internal.pool.EnvelopeWork.CLIENT_STEPS_MAX;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -148,21 +148,21 @@ class RequestPoolTest {
     }
 
     @Test
-void anUnfinishedEnvelopePaysForEachTurnAlthoughOthersOfItsKeyWait() {
-RequestPool pool = new RequestPool(64, 1, 1_024);
-add(pool, "a 1", "a 2", "b 1", "b 2");
-List<String> served = new ArrayList<>();
-for (long sequence = 1; sequence <= 20; sequence++) {
-Request next = pool.take(sequence).get(0);
-served.add(texts(List.of(next)).get(0));
-EnvelopeWork part = new EnvelopeWork(next.digest(), next.client(), 3, CLIENT_STEPS_MAX, true, false);
-pool.executed(sequence, List.of(next.digest()), List.of(part), sequence);
-}
-assertEquals(10, Collections.frequency(served, "b 1"), 1, served::toString);
-}
+    void anUnfinishedEnvelopePaysForEachTurnAlthoughOthersOfItsKeyWait() {
+        RequestPool pool = new RequestPool(64, 1, 1_024);
+        add(pool, "a 1", "a 2", "b 1", "b 2");
+        List<String> served = new ArrayList<>();
+        for (long sequence = 1; sequence <= 20; sequence++) {
+            Request next = pool.take(sequence).get(0);
+            served.add(texts(List.of(next)).get(0));
+            EnvelopeWork part = new EnvelopeWork(next.digest(), next.client(), 3, CLIENT_STEPS_MAX, true, false);
+            pool.executed(sequence, List.of(next.digest()), List.of(part), sequence);
+        }
+        assertEquals(10, Collections.frequency(served, "b 1"), 1, served::toString);
+    }
 
-@Test
-void aBatchKeepsItsLimitOfBytesUnlessItHoldsOneEnvelope() {
+    @Test
+    void aBatchKeepsItsLimitOfBytesUnlessItHoldsOneEnvelope() {
         RequestPool pool = new RequestPool(64, 8, 100);
         List<String> all = List.of("a " + "x".repeat(48), "a " + "y".repeat(48), "a z", "a " + "z".repeat(99));
         add(pool, all.toArray(String[]::new));
