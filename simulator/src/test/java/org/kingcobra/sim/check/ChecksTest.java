@@ -336,6 +336,6 @@ class ChecksTest {
             told.checks.held(i, 0, new ResourceUsage(17, 0, 0));
         }
         assertEquals(Violations.EACH_MAX, told.checks.violations().size());
-        assertThrows(IllegalArgumentException.class, () -> new Violation("I25", 0, 0, 0, "of nothing"));
+        assertThrows(IllegalArgumentException.class, () -> new Violation("I27", 0, 0, 0, "of nothing"));
     }
 }
