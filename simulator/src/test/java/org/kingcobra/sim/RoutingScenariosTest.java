@@ -124,6 +124,28 @@ class RoutingScenariosTest {
         });
     }
 
+    /** All messages count, also votes and each client's first envelope, which goes to all. */
+    @Test
+    @Tag("full")
+    void anOperationOfSixtyFourClientsCostsAtMostFiveMessages() {
+        int operations = 40;
+        SimGroup busy = new SimGroup(
+                5,
+                new SimGroup.Shape(
+                        4,
+                        Workloads.named("counter").sized(new Size(64, operations, 1)),
+                        new ClientPace(0, 2 * SETTINGS.leaderTimeoutMicros(), HOUR_MICROS, 1, 1),
+                        SETTINGS));
+        long[] messages = {0};
+        busy.afterSending((from, message) -> messages[0]++);
+
+        assertTrue(busy.run(HOUR_MICROS), busy::toString);
+
+        double each = (double) messages[0] / (64 * operations);
+        System.out.printf("%.2f messages an operation%n", each);
+        assertTrue(each <= 5, each + " messages an operation");
+    }
+
     @Test
     void aReplicaThatBeginsToAnswerFalselyIsNamedAlthoughOnlyTwoAnswerAtFirst() {
         misbehave(3, Behaviour.FALSE_REPLIES);

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
@@ -22,7 +24,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,7 +51,8 @@ public final class Connection {
     /** The frames that a monitor may send at once. It gets one more with each tick. */
     static final int MONITOR_FRAMES = 64;
 
-    private static final LongAdder FRAMES_SENT = new LongAdder();
+    private static final Map<FrameKind, LongAdder> FRAMES_SENT =
+            Maps.immutableEnumMap(Maps.toMap(EnumSet.allOf(FrameKind.class), kind -> new LongAdder()));
 
     /** How long a refused connection stays open, unread. */
     private static final int LINGER_MILLIS = 1_000;
@@ -186,9 +191,9 @@ public final class Connection {
         silentTicks = 0;
     }
 
-    /** How many frames all connections of this JVM have queued. */
-    public static long framesSent() {
-        return FRAMES_SENT.sum();
+    /** How many frames of each kind all connections of this JVM have queued. */
+    public static Map<FrameKind, Long> framesSent() {
+        return ImmutableMap.copyOf(Maps.transformValues(FRAMES_SENT, LongAdder::sum));
     }
 
     /** Queues a frame and never blocks. If the other side does not read, the connection is closed. */
@@ -197,7 +202,7 @@ public final class Connection {
             Packet packet = new Packet(kind, payload);
             hold(packet.heldBytes());
             queue.add(packet);
-            FRAMES_SENT.increment();
+            requireNonNull(FRAMES_SENT.get(kind)).increment();
             if (!isDraining.getAndSet(true)) {
                 transport.threads.execute(this::drain);
             }
