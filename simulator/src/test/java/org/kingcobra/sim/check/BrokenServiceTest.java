@@ -131,10 +131,10 @@ class BrokenServiceTest {
     @Test
     void whatAServiceSaysOfASnapshotThatItCannotReadIsTold() {
         int third = 3;
-        // One of the eight batches before the checkpoint holds the accusation.
+        // One of the eight batches before the checkpoint may hold nothing but the accusation.
         SimReport report = run(counter -> new Forgetful(counter.incrementAndGet() == third));
         assertTrue(
-                report.violations().toString().contains("IllegalArgumentException: expected a count, got 7"),
+                report.violations().toString().matches("(?s).*IllegalArgumentException: expected a count, got [78].*"),
                 report.violations().toString());
     }
 

@@ -124,8 +124,9 @@ class SimRunsTest {
     @Test
     void theSmallestRunThatFailedIsToldThoughItWouldPassTheNextTime() {
         AtomicInteger runs = new AtomicInteger();
+        // After a first boot from empty folders, the services are made once the run has been counted.
         Sim sim = new Sim()
-                .stateMachine(() -> runs.get() < 2 ? new ClockReader() : new Counting(), (client, number, random) -> {
+                .stateMachine(() -> runs.get() <= 2 ? new ClockReader() : new Counting(), (client, number, random) -> {
                     runs.addAndGet(client == 0 && number == 0 ? 1 : 0);
                     return add(client, number, random);
                 })
