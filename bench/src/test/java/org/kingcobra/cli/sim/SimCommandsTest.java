@@ -141,7 +141,8 @@ class SimCommandsTest {
 
     @Test
     void aPlantedBugIsLookedForByName() {
-        CommandRun run = CommandRun.of("sim", "planted", "--bug", "same-vote-counts-again", "--schedules", "2");
+        CommandRun run = CommandRun.of(
+                "sim", "planted", "--bug", "same-vote-counts-again", "--workload", "counter", "--schedules", "40");
         assertTrue(run.lines().get(0).matches("FOUND same-vote-counts-again \\d+ \\d+\\.\\d \\d+"), run::out);
         assertTrue(run.lines().get(1).matches("found 1 of 1, median shrunk plan \\d+ faults"), run::out);
         assertEquals(ExitCode.OK, run.status());
