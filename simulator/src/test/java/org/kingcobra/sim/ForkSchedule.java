@@ -123,7 +123,7 @@ final class ForkSchedule {
     private void deliver(int from, int side, int to, SimMessage message) {
         for (Node node : nodes) {
             if (node.seat == to && (!isSplit || node.side == side)) {
-                group.guard(to, node.replica, () -> node.replica.receive(from, message));
+                node.replica.offer(() -> node.replica.receive(from, message));
             }
         }
     }
