@@ -37,7 +37,7 @@ final class QueryDesk {
     private static final int COIN_STEPS = 48;
     /** To look up a coin whose holder is known. */
     private static final int HELD_COIN_STEPS = 8;
-        /** Coins that a payment passes in one step. It cannot go on in another command, so it is charged at the best speed. */
+    /** Coins that a payment passes in one step. It cannot go on in another command, so it is charged at the best speed. */
     static final int PASSED_PER_STEP = 32;
     /** Coins that a query passes in one step. */
     private static final int QUERIED_PER_STEP = 10;

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.kingcobra.bft.internal.execution.GovernedHost.AUTHORITY;
 import static org.kingcobra.bft.internal.execution.GovernedHost.CHECK;
 import static org.kingcobra.bft.internal.execution.GovernedHost.KEYS;
@@ -8,6 +9,7 @@ import static org.kingcobra.bft.internal.execution.GovernedHost.expect;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -18,6 +20,7 @@ import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ClientPolicy;
@@ -81,10 +84,11 @@ class PermittedClientsTest {
     void aPeerCannotForwardAStrangerPastThePolicy() {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
         OrderingReplica leader = replica(0);
-        for (Identity client : List.of(ALICE, AUTHORITY)) {
-            leader.step(new Event.Received(3, new Message.Forward(depositForAlice(client))), 0);
-        }
-        assertEquals(1, leader.pendingEnvelopes());
+        leader.step(new Event.Received(3, new Message.Forward(depositForAlice(ALICE))), 0);
+        assertEquals(Optional.of(Refusal.OVER_LIMIT), leader.refusal());
+        assertEquals(List.of(), leader.step(new Event.Settled(), 0));
+        leader.step(new Event.Received(3, new Message.Forward(depositForAlice(AUTHORITY))), 0);
+        assertFalse(leader.step(new Event.Settled(), 0).isEmpty(), "the leader proposes a permitted client's envelope");
     }
 
     /** Otherwise it would suspect a correct leader that refuses the FORWARD. */
