@@ -217,7 +217,7 @@ class RequestPoolTest {
 
     @Property(tries = 50)
     void keysWithABacklogGetEqualStepsAtAnyCostOfTheirCommands(
-            @ForAll @IntRange(min = 2, max = 6) int keys, @ForAll @IntRange(max = 1_000) int seed) {
+            @ForAll @IntRange(min = 2, max = 6) int keys, @ForAll @IntRange(max = 127) int seed) {
         ToLongFunction<String> steps = text -> CLIENT_STEPS_MAX >> ((seed >> (text.charAt(0) - 'a')) & 3);
         Leader leader = new Leader(64, steps);
         for (int i = 0; i < 500 * keys; i++) {
@@ -229,7 +229,9 @@ class RequestPoolTest {
         LongSummaryStatistics spent =
                 leader.spentSteps.values().stream().mapToLong(Long::longValue).summaryStatistics();
         assertEquals(keys, spent.getCount());
-        assertTrue(spent.getMax() - spent.getMin() <= 3 * CLIENT_STEPS_MAX, spent::toString);
+        // Fair queueing lets two keys differ by an envelope of each. One more batch is in flight, and one is charged
+        // late.
+        assertTrue(spent.getMax() - spent.getMin() <= 2 * CLIENT_STEPS_MAX + 2 * BATCH_STEPS_MAX, spent::toString);
     }
 
     /** Keys cost nothing, and the leader knows nothing about the cost of a new one. */
