@@ -67,7 +67,7 @@ class TextClientTest {
                 bob show $R => OK state=OPEN provider=bob price=20 text="good  morning"
                 bob#1 reply $R bonjour => OK earned=20
                 alice balance bob => OK 50
-                alice dispute $R => REFUSED NOT_DISPUTABLE
+                alice dispute $R => REFUSED NOT_DISPUTABLE the request has no open dispute window.*
                 """);
     }
 

@@ -150,7 +150,7 @@ class LeadershipTest {
         told.checks.began(
                 0, 0, new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), records));
         stop(1, 1);
-        expect();
+        expect("is not in its log"); // Only the lost record is reported, and not the follower's STOP.
     }
 
     @Test
