@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -94,8 +95,10 @@ public final class FairShares implements Check {
 
     private void judge(long atMicros, Waiting client) {
         int turns = keys.size() + facts.replicas();
-        client.isExcused |=
-                (long) client.pending.size() * turns > facts.settings().pendingEnvelopesMax();
+        long places = client.pending.stream()
+                .mapToLong(envelope -> 1 + (envelope.bytes().size() - 1) / RequestPool.ENVELOPE_BYTES)
+                .sum();
+        client.isExcused |= places * turns > facts.settings().pendingEnvelopesMax();
         long roundMicros = (turns + facts.settings().window()) * calm.batchMicros(batchStepsMax)
                 + facts.settings().leaderTimeoutMicros() / 4;
         long waitedMicros = atMicros - client.sinceMicros;
