@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a file of the old persisted queue contains: fixed records of 256 bytes, text up to the first NUL and any bytes that were in
+ * The contents of a file of the old persisted queue: fixed records of 256 bytes, text up to the first NUL and any bytes that were in
  * memory after it. The rest is never copied. Each request and each reply of an id is applied once, at its first record; every other one is reported.
  *
  * @param applied the first message of each id, in order of the file

@@ -34,7 +34,7 @@ final class Comparison implements AutoCloseable {
     private static final int LONG_WINDOWS_MAX = 3;
 
     /**
-     * What the command line adds.
+     * The options from the command line.
      *
      * @param other the class path of another build of KingCobra
      * @param serviceOptions that name a user's service; empty for the table that all systems run

@@ -19,7 +19,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
-/** What the sections share: what is measured, and a bare group of the artifact that starts on first use. */
+/** The parts that the sections share: the measured group, and a bare group of the artifact that starts on first use. */
 final class Stage implements AutoCloseable {
     static final int REPLICAS = 4;
 

@@ -276,7 +276,7 @@ final class SimReplica {
         }
     }
 
-    /** What the replica does in a turn of its thread, beside its inputs. */
+    /** The replica's work in a turn of its thread, beside its inputs. */
     private final class Turns implements SimLoop.Turn {
         @Override
         public void tick() {

@@ -1,6 +1,6 @@
 package org.kingcobra.bench.compare;
 
-/** What the clients of a group do during one window. The peers support only {@link #CLOSED}. */
+/** The load that the clients of a group send during one window. The peers support only {@link #CLOSED}. */
 public enum Traffic {
     /** Each client waits for its answer before it sends again. */
     CLOSED,

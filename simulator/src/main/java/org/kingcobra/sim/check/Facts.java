@@ -152,7 +152,7 @@ public record Facts(
             return List.of();
         }
 
-        /** What its files hold now; empty unless its votes wait for them. */
+        /** The present contents of its files; empty unless its votes wait for them. */
         default Optional<Recovered> log(int seat) {
             return Optional.empty();
         }
