@@ -215,13 +215,7 @@ class FailoverTest {
         run.finish();
         System.out.println("delay " + delayMicros + " us: " + run.replaced + " leaders replaced, the last at "
                 + run.replacedMicros + " of " + run.answeredMicros + " us");
-        // A timeout that is too short for three delays is tried again after eight doubled ones.
-        boolean isTriedAgain = 3 * delayMicros > 1_000_000;
-        assertTrue(
-                isTriedAgain
-                        ? run.replaced <= run.answeredMicros / 16_000_000
-                        : run.replacedMicros < run.answeredMicros / 2,
-                run.group::toString);
+        assertTrue(run.replacedMicros < run.answeredMicros / 2, run.group::toString);
     }
 
     /** A rejoin begins a membership, into which the regency is carried. */

@@ -134,7 +134,7 @@ class BrokenServiceTest {
         // One of the eight batches before the checkpoint may hold nothing but the accusation.
         SimReport report = run(counter -> new Forgetful(counter.incrementAndGet() == third));
         assertTrue(
-                report.violations().toString().matches("(?s).*IllegalArgumentException: expected a count, got [78].*"),
+                report.violations().toString().contains("IllegalArgumentException: expected a count, got 8"),
                 report.violations().toString());
     }
 

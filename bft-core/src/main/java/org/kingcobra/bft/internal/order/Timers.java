@@ -114,8 +114,15 @@ final class Timers {
             doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
         }
 
+        /** On the end of a term: recover, but try no timeout that the present wait would exceed. */
+        void recoverIfLessWillDo(OptionalLong waitingSinceMicros, long nowMicros) {
+            if (nowMicros - waitingSinceMicros.orElse(nowMicros) < timeoutMicros() / 2) {
+                recover(waitingSinceMicros, nowMicros);
+            }
+        }
+
         /**
-         * On a stable or deferred checkpoint or the end of a term, if no request has waited since before the regency or the last halving: halve the timeout.
+         * On a stable or deferred checkpoint, if no request has waited since before the regency or the last halving: halve the timeout.
          * Without that condition a faulty leader could keep it too short for its successors.
          */
         void recover(OptionalLong waitingSinceMicros, long nowMicros) {

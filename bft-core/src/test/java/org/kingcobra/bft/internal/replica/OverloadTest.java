@@ -25,7 +25,7 @@ class OverloadTest {
     private static final OrderSettings SLOW = OrderSettings.DEFAULT
             .withWindow(2, 4)
             .withBatchesUpTo(4, 1 << 16)
-            .withPendingEnvelopesMax(1 << 12)
+            .withPendingEnvelopesMax(1 << 9)
             .withTimersMicros(500_000, 100_000, 200_000);
 
     private static final long MESSAGE_MICROS = 10_000;
@@ -63,7 +63,7 @@ class OverloadTest {
                     bench.seat(seat).node().order().orElseThrow().replacedLeaders(),
                     "of replica " + seat + ", " + outcomes);
         }
-        assertTrue(outcomes.containsKey(Outcome.BUSY), "the pool was never full: " + outcomes);
+        assertTrue(outcomes.getOrDefault(Outcome.BUSY, 0) > 4 * wanted / 2, "said at once: " + outcomes);
         assertTrue(
                 bench.seat(0).sequence() > ROUNDS / 6,
                 "at full speed: " + bench.seat(0).sequence());
