@@ -61,6 +61,8 @@ final class SimReplica {
     private final SimLoop loop;
     private CostModel costs;
     private boolean isTickDue;
+    private boolean isUsageDue;
+    private int syncsInInbox;
 
     /** The highest sequence for which this run has sent an ACCEPT. */
     private long highestAccepted;
@@ -123,6 +125,7 @@ final class SimReplica {
     void crash() {
         node = Optional.empty();
         runs++;
+        syncsInInbox = 0;
         loop.reset();
     }
 
@@ -283,8 +286,8 @@ final class SimReplica {
             if (isTickDue) {
                 isTickDue = false;
                 node().tick(clock.nowMicros());
-                node.ifPresent(
-                        running -> group.tell(watcher -> watcher.held(group.nowMicros(), seat, running.holdings())));
+                isUsageDue = true;
+                reportUsage();
             }
         }
 
@@ -383,8 +386,21 @@ final class SimReplica {
         disk.sync(() -> {
             onDisk.run();
             if (run == runs) {
-                happen((running, now) -> running.synced(position, now));
+                syncsInInbox++;
+                happen((running, now) -> {
+                    syncsInInbox--;
+                    running.synced(position, now);
+                    reportUsage();
+                });
             }
         });
+    }
+
+    /** The replica deletes files when it learns of a sync. So its usage is compared only once it knows what its disk knows. */
+    private void reportUsage() {
+        if (isUsageDue && syncsInInbox == 0) {
+            isUsageDue = false;
+            node.ifPresent(running -> group.tell(watcher -> watcher.held(group.nowMicros(), seat, running.holdings())));
+        }
     }
 }

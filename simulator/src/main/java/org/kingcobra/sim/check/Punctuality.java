@@ -43,6 +43,10 @@ final class Punctuality implements Check {
         private long pingedAt = Long.MIN_VALUE / 2;
         private long executed;
         private long runSince;
+
+        /** The latest membership in which this run has suspected a leader. A restarted leader carries another regency. */
+        private long suspectedIn;
+
         private long changeSince = Long.MAX_VALUE;
         private long startSince = Long.MAX_VALUE;
         /** When it last had waited for long. */
@@ -193,13 +197,13 @@ final class Punctuality implements Check {
 
     private void suspects(long atMicros, int seat, Slot wanted) {
         boolean isRepeated = isAtLeast(suspected.get(seat), wanted);
-        boolean mayBeCarried =
-                wanted.membership() > 0 && !isAtLeast(suspected.get(seat), new Slot(wanted.membership(), 0, 0));
+        Waiting waiting = seats.get(seat);
+        boolean mayBeCarried = wanted.membership() > waiting.suspectedIn;
+        waiting.suspectedIn = Math.max(waiting.suspectedIn, wanted.membership());
         suspected.merge(seat, wanted, Punctuality::later);
         if (isRepeated || mayBeCarried || !facts.isCorrect(seat) || mayTermBeOver(seat, wanted)) {
             return;
         }
-        Waiting waiting = seats.get(seat);
         boolean hasHint = waiting.unlinked.contains(leaderBefore(wanted))
                 || now(seat) - waiting.pingedAt < facts.settings().leaderTimeoutMicros();
         if (!hasHint && !wasLate(seat) && otherSuspicions(seat, wanted) <= facts.faultyMax(wanted)) {
