@@ -21,8 +21,11 @@
         <module>bft-core</module>
         <module>brooks-iyengar</module>
         <module>mac-state</module>
+        <module>mac-state/economy</module>
         <module>arbiter-voting</module>
         <module>simulator</module>
+        <module>cli/server</module>
+        <module>cli/tools</module>
         <module>bench</module>
     </modules>
 
@@ -87,6 +90,8 @@
         <test.tags.integration>smoke</test.tags.integration>
         <test.tries.percent>10</test.tries.percent>
         <test.support>${maven.multiModuleProjectDirectory}/.mvn/test-support</test.support>
+        <!-- the modules with commands name the folder of their shared test classes here -->
+        <test.support.commands>${project.build.testSourceDirectory}</test.support.commands>
         <checkstyle.skip>true</checkstyle.skip>
         <!-- a compiler argument cannot be empty, so this one repeats a default -->
         <errorprone.argument>-implicit:class</errorprone.argument>
@@ -126,12 +131,27 @@
             </dependency>
             <dependency>
                 <groupId>org.kingcobra</groupId>
+                <artifactId>mac-economy</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
                 <artifactId>arbiter-voting</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.kingcobra</groupId>
                 <artifactId>simulator</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
+                <artifactId>cli-server</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
+                <artifactId>cli-tools</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
@@ -573,6 +593,7 @@
                             <compileSourceRoots>
                                 <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
                                 <compileSourceRoot>${test.support}/java</compileSourceRoot>
+                                <compileSourceRoot>${test.support.commands}</compileSourceRoot>
                             </compileSourceRoots>
                         </configuration>
                     </execution>

@@ -10,78 +10,23 @@
     </parent>
     <artifactId>bench</artifactId>
     <name>KingCobra :: bench</name>
-    <description>The command line: demo, fusion of files, simulation of all services, planted bugs, benchmarks.</description>
+    <description>Benchmarks, the simulation of all services, planted bugs, and the launcher of all commands.</description>
 
     <properties>
         <module.name>org.kingcobra.bench</module.name>
         <!-- no other module is built beside this one -->
         <forkCount>2</forkCount>
+        <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 
     <dependencies>
         <dependency>
             <groupId>org.kingcobra</groupId>
-            <artifactId>bft-core</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.kingcobra</groupId>
-            <artifactId>brooks-iyengar</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.kingcobra</groupId>
-            <artifactId>mac-state</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.kingcobra</groupId>
-            <artifactId>arbiter-voting</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.kingcobra</groupId>
-            <artifactId>simulator</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>info.picocli</groupId>
-            <artifactId>picocli</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.commons</groupId>
-            <artifactId>commons-csv</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-core</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.micrometer</groupId>
-            <artifactId>micrometer-registry-prometheus</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.qpid</groupId>
-            <artifactId>qpid-jms-client</artifactId>
+            <artifactId>cli-tools</artifactId>
         </dependency>
         <dependency>
             <groupId>org.awaitility</groupId>
             <artifactId>awaitility</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.seleniumhq.selenium</groupId>
-            <artifactId>selenium-chrome-driver</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.activemq</groupId>
-            <artifactId>activemq-broker</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.activemq</groupId>
-            <artifactId>activemq-amqp</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.apache.qpid</groupId>
-            <artifactId>protonj2-client</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -110,26 +55,6 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>blue.strategic.parquet</groupId>
-            <artifactId>parquet-floor</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.airlift</groupId>
-            <artifactId>aircompressor</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.duckdb</groupId>
-            <artifactId>duckdb_jdbc</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <!-- optional for who embeds bft-core; the command line brings it -->
-        <dependency>
-            <groupId>software.amazon.cryptools</groupId>
-            <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-            <classifier>linux-x86_64</classifier>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
             <groupId>org.hdrhistogram</groupId>
             <artifactId>HdrHistogram</artifactId>
         </dependency>
@@ -144,20 +69,7 @@
         </dependency>
         <dependency>
             <groupId>io.netty</groupId>
-            <artifactId>netty-handler</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-tcnative-boringssl-static</artifactId>
-            <scope>runtime</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
             <artifactId>netty-codec</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-codec-http</artifactId>
         </dependency>
         <dependency>
             <groupId>commons-codec</groupId>
@@ -299,41 +211,6 @@
                         <configuration>
                             <systemPropertyVariables>
                                 <kingcobra.fuzz.seconds>${kingcobra.fuzz.seconds}</kingcobra.fuzz.seconds>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <id>spark</id>
-            <dependencies>
-                <!-- so that the job is built first; Spark stays off this module's class path -->
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>flow-spark</artifactId>
-                    <version>${project.version}</version>
-                    <type>pom</type>
-                    <scope>test</scope>
-                </dependency>
-            </dependencies>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <kingcobra.spark>${project.basedir}/spark/target</kingcobra.spark>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-failsafe-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <kingcobra.spark>${project.basedir}/spark/target</kingcobra.spark>
                             </systemPropertyVariables>
                         </configuration>
                     </plugin>

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Rational;
-import org.kingcobra.mac.economy.price.CapitalisationIndex.Constituent;
+import org.kingcobra.mac.exchange.CapitalisationIndex.Constituent;
 
 /**
  * A listed stock. Its numbers are positive.

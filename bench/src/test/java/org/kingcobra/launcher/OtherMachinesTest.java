@@ -1,0 +1,54 @@
+package org.kingcobra.launcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.cli.KingCobra;
+
+/** That a run is a function of its scenario, and of nothing that is another in each Java machine: addresses, seeds, timing. */
+@Tag("nightly")
+class OtherMachinesTest {
+    private static final int MINUTES_MAX = 2;
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource({"-Xint, 1", "-XX:+UseParallelGC, 10"})
+    void schedulesLeaveTheSameTracesInAnotherJavaMachine(String option, String schedules) throws Exception {
+        List<String> command = List.of("sim", "run", "--schedules", schedules, "--hashes", "--seed", "49");
+        CommandRun here = CommandRun.of(command.toArray(String[]::new));
+        assertEquals(Integer.parseInt(schedules) + 1, here.lines().size(), here::out);
+        CommandRun there = runElsewhere(option, command);
+        assertEquals(here.out(), there.out(), () -> "status " + there.status() + ", " + there.err());
+    }
+
+    private CommandRun runElsewhere(String option, List<String> arguments) throws IOException, InterruptedException {
+        Path out = folder.resolve("out.txt");
+        Path err = folder.resolve("err.txt");
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                option,
+                "-cp",
+                System.getProperty("java.class.path"),
+                KingCobra.class.getName()));
+        command.addAll(arguments);
+        Process machine = new ProcessBuilder(command)
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        if (!machine.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
+            machine.destroyForcibly().waitFor();
+        }
+        return new CommandRun(machine.exitValue(), Files.readString(out), Files.readString(err));
+    }
+}

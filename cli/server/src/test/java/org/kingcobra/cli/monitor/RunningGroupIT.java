@@ -1,0 +1,189 @@
+package org.kingcobra.cli.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Splitter;
+import com.google.common.io.Closer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.StandardServices;
+
+/** Client, gateway and monitor on four replicas with TLS and files. */
+@Timeout(300)
+class RunningGroupIT {
+    private static final Path DOCS = Path.of("../../docs");
+
+    private final List<ReplicaServer> replicas = new ArrayList<>();
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        replicas.forEach(ReplicaServer::close);
+    }
+
+    private CommandRun run(String line) {
+        Stream<String> options = Stream.of("--timeout=60", "--config=" + folder.resolve(GroupConfig.FILE_NAME));
+        return CommandRun.of(
+                Stream.concat(Splitter.on(' ').splitToStream(line), options).toArray(String[]::new));
+    }
+
+    private static String get(MonitorServer monitor, String path) throws IOException {
+        HttpURLConnection http = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + monitor.port() + path).toURL().openConnection(Proxy.NO_PROXY);
+        int status = http.getResponseCode();
+        try (InputStream body = status == 200 ? http.getInputStream() : http.getErrorStream()) {
+            return status + " " + new String(body.readAllBytes(), StandardCharsets.UTF_8).strip();
+        }
+    }
+
+    private static void awaitText(MonitorServer monitor, String path, String text) {
+        Awaitility.await(text)
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(300))
+                .until(() -> get(monitor, path).contains(text));
+    }
+
+    private void start() throws Exception {
+        List<String> hosts = new ArrayList<>();
+        try (Closer held = Closer.create()) {
+            while (hosts.size() < 4) {
+                hosts.add("127.0.0.1:"
+                        + held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                                .getLocalPort());
+            }
+            String warning = CommandRun.of("init", "--dir=" + folder, "--hosts=" + String.join(",", hosts))
+                    .err();
+            assertTrue(warning.matches("kingcobra: .*authority.p12 has no password of its own.*\\R"), warning);
+        }
+        GroupConfig config = GroupConfig.load(folder.resolve(GroupConfig.FILE_NAME));
+        Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
+        IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts)));
+    }
+
+    @Test
+    void documentedCommandsRunAndTheMonitorFollowsTheGroup() throws Exception {
+        try (MonitorServer monitor = new MonitorServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            assertEquals("200 starting", get(monitor, "/livez"));
+            assertEquals("503 starting", get(monitor, "/readyz"));
+            start();
+            ReplicaMetrics metrics = replicas.get(3).metrics();
+            monitor.watch(metrics, folder);
+            awaitText(monitor, "/readyz", "200 ready");
+            runTheClient();
+            awaitText(monitor, "/metrics", "kingcobra_faults_tolerated{replica=\"3\"} 1.0");
+            String scraped = get(monitor, "/metrics");
+            assertEquals(
+                    Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
+            assertNamesAreReal(scraped);
+
+            replicas.get(0).close();
+            assertEquals("30\n", run("client balance bob").out());
+            replicas.get(1).crash();
+            awaitText(monitor, "/readyz", "503 no_quorum");
+            assertTrue(get(monitor, "/livez").startsWith("200"));
+            assertTrue(metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS) > 0, "a planned stop is a hand-over");
+            replicas.get(3).crash();
+            assertEquals("503 stopped", get(monitor, "/livez"));
+        }
+    }
+
+    private void runTheClient() throws IOException {
+        List<MatchResult> steps = Pattern.compile("\\$ kingcobra (.*)\n(.*\n)")
+                .matcher(Files.readString(DOCS.resolve("gateway.md")))
+                .results()
+                .toList();
+        assertEquals(4, steps.size());
+        steps.forEach(step -> assertEquals(new CommandRun(0, step.group(2), ""), run(step.group(1))));
+        assertEquals(run("client key carol").out(), run("client key carol").out());
+        assertEquals(
+                new CommandRun(1, "", "kingcobra: REFUSED NOT_THE_MINT" + System.lineSeparator()),
+                run("client --as carol mint 1 carol"));
+    }
+
+    private static Set<String> found(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static void assertNamesAreReal(String scraped) throws IOException {
+        assertEquals(
+                found("# TYPE (kingcobra_\\w+?)(_max)? ", scraped),
+                found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("operations.md"))));
+        List<String> queries =
+                new ArrayList<>(found("expr: (.*)", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
+        queries.addAll(new ObjectMapper()
+                .readTree(DOCS.resolve("deploy/dashboard.json").toFile())
+                .findValuesAsText("expr"));
+        assertTrue(queries.size() > 30);
+        for (String query : queries) {
+            Set<String> selectors = found("(?<![\\w\"])([a-z]+_\\w++(?!\\()(\\{.*?})?)", query);
+            assertTrue(!selectors.isEmpty() || query.startsWith("up{"), query);
+            for (String selector : selectors) {
+                String name = selector.replaceAll("\\{.*", "");
+                Set<String> labels = found("\\b(?!job)(\\w+=\"\\w+\")", selector.replace("!=", "="));
+                assertTrue(
+                        scraped.lines()
+                                .anyMatch(line -> line.matches(name + "[{ ].*")
+                                        && labels.stream().allMatch(line::contains)),
+                        selector);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "client send 1 bob, --as NAME",
+        "client balance, --as NAME",
+        "client sned, expected one of mint",
+        "client balance bob, group.yaml",
+        "client key ../x, expected key NAME",
+        "gateway --listen 0.0.0.0:7600, --insecure-remote",
+        "gateway --allow mint, expected --allow",
+        "gateway --as authority --allow revoke-ids, expected --allow"
+    })
+    void mistakesAreExplainedWithoutAGroup(String line, String hint) {
+        CommandRun run = run(line);
+        assertEquals(ExitCode.USAGE, run.status());
+        assertTrue(run.err().contains(hint), run.err());
+    }
+}

@@ -1,0 +1,165 @@
+package org.kingcobra.cli.demo;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.fuse.MeasuredField;
+import org.kingcobra.cli.fuse.ReadingOptions;
+import org.kingcobra.cli.tools.Engines;
+import org.kingcobra.demo.Cast;
+import org.kingcobra.demo.Cloud;
+import org.kingcobra.demo.CloudReport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "demo",
+        description =
+                "Plays a cloud with corrupt members and a tampered replica, and shows how the group catches them.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "Without --members, --corrupt and --rounds it tells a short story. With any of them it plays at scale.",
+            "Equal seeds give equal output; durations go to standard error.",
+            "Exit status: 0 if every invariant holds, 1 if one is broken or a line malformed, 2 for wrong usage, 3 if the group fails."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class DemoCommand implements Callable<Integer> {
+    private static final int USUAL_MEMBERS = 257;
+    private static final double USUAL_CORRUPT = 0.25;
+    private static final int USUAL_ROUNDS = 75;
+
+    /** A round is an hour, and a sentence ends after 30 days. */
+    private static final int ROUNDS_MAX = 700;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            defaultValue = "1",
+            description = "draws the corrupt members; default ${DEFAULT-VALUE}")
+    private long seed;
+
+    @Option(names = "--members", paramLabel = "N", description = "16 to 2048; default at scale: " + USUAL_MEMBERS)
+    private @Nullable Integer members;
+
+    @Option(
+            names = "--corrupt",
+            paramLabel = "SHARE",
+            description = "of each role, 0 to 0.333; default at scale: " + USUAL_CORRUPT)
+    private @Nullable Double corrupt;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "each seller gets one order in each; default at scale: " + USUAL_ROUNDS)
+    private @Nullable Integer rounds;
+
+    @Option(names = "--engine", paramLabel = "NAME", description = "which engine orders; default: smart")
+    private @Nullable String engine;
+
+    @Option(names = "--local", description = "runs the services in one thread, without replicas")
+    private boolean local;
+
+    @Option(
+            names = "--readings",
+            paramLabel = "FILE",
+            description = "what the sensors truly measure: a file as fuse reads, of which the first rounds are played")
+    private @Nullable Path readings;
+
+    @Mixin
+    private ReadingOptions columns;
+
+    @Option(names = "--html", paramLabel = "FILE", description = "saves the console's page of the cloud")
+    private @Nullable Path html;
+
+    @Option(names = "--json", description = "one JSON object")
+    private boolean json;
+
+    @Override
+    public Integer call() throws UsageException {
+        Optional<String> wantedEngine = Engines.wanted(engine);
+        expect(!local || engine == null, "expected --local or --engine, not both: no engine runs without replicas");
+        boolean isAtScale = members != null || corrupt != null || rounds != null;
+        expect(!isAtScale || readings == null, "expected --readings without --members, --corrupt and --rounds");
+        if (html != null) {
+            OutputFile.check(html);
+            expect(!isReadings(html), "expected --html of another file than --readings");
+        }
+        long startNanos = System.nanoTime();
+        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+        MeasuredField measured = measured(progress);
+        Cast cast = isAtScale ? castAtScale() : Cast.story(seed, measured.field());
+        try (Cloud cloud = local ? Cloud.inThisThread(cast) : Cloud.onGroup(cast, wantedEngine)) {
+            CloudReport report = cloud.play(round -> progress.bar("round", round, cast.rounds()));
+            if (html != null) {
+                OutputFile.write(html, DemoPage.of(cast, cloud, report));
+            }
+            spec.commandLine().getOut().print(json ? DemoJson.of(cast, report) : DemoText.of(cast, report));
+            spec.commandLine().getOut().flush();
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            spec.commandLine().getErr().println("kingcobra: played in " + millis + " ms");
+            return report.allHold() && !measured.malformed() ? ExitCode.OK : ExitCode.FOUND_WRONG;
+        }
+    }
+
+    private boolean isReadings(Path file) {
+        try {
+            return readings != null && Files.isSameFile(file, readings);
+        } catch (IOException e) {
+            return false; // One of the two does not exist.
+        }
+    }
+
+    private Cast castAtScale() throws UsageException {
+        int size = Objects.requireNonNullElse(members, USUAL_MEMBERS);
+        double share = Objects.requireNonNullElse(corrupt, USUAL_CORRUPT);
+        int length = Objects.requireNonNullElse(rounds, USUAL_ROUNDS);
+        expect(
+                size >= Cast.MEMBERS_MIN && size <= Cast.MEMBERS_MAX,
+                "expected --members of " + Cast.MEMBERS_MIN + " to " + Cast.MEMBERS_MAX + ", got " + size);
+        long permille = Math.round(1_000 * share);
+        expect(
+                share >= 0 && permille <= Cast.CORRUPT_PERMILLE_MAX,
+                "expected --corrupt of 0 to 0.333, because fusion tolerates less than a third; got " + share);
+        expect(length >= 1 && length <= ROUNDS_MAX, "expected --rounds of 1 to " + ROUNDS_MAX + ", got " + length);
+        return Cast.atScale(seed, size, (int) permille, length);
+    }
+
+    private MeasuredField measured(ProgressPrinter progress) throws UsageException {
+        if (readings != null) {
+            return MeasuredField.read(readings, columns, spec.commandLine().getErr()::println, progress);
+        }
+        expect(columns.areDefault(), "expected --readings FILE beside what chooses its columns and rows");
+        return MeasuredField.NONE;
+    }
+
+    private static void expect(boolean condition, String message) throws UsageException {
+        if (!condition) {
+            throw new UsageException(message);
+        }
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new DemoCommand();
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package org.kingcobra.cli.fuse;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.SafeText;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.cli.tools.Engines;
+import org.kingcobra.fusion.BrooksIyengar;
+import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.FusionParameters;
+import org.kingcobra.fusion.FusionScratch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "fuse",
+        description = "Fuses sensor readings round by round and names the sensors that lie.",
+        mixinStandardHelpOptions = true,
+        footer = {
+            "",
+            "The file is a table: a line for each reading with its round or time, its sensor and its value, or the ends lo and hi"
+                    + " of its interval; or a line for each round with a column for each sensor. Standard error says how it was"
+                    + " read. Without --half-width or --tau it proposes some that fit the file.",
+            "",
+            "How far the estimate can be from the truth, in half-widths of the widest honest reading:",
+            "  BI_MIDPOINT      less than 2, and 1.7 with one faulty sensor of four; the published estimator",
+            "  LENGTH_WEIGHTED  2",
+            "  BOUNDS_MIDPOINT  1; take it if a machine acts on the value",
+            "  FTI_MIDPOINT     1",
+            "  MEDIAN           1",
+            "The truth is never outside lo and hi. All this holds while at most --tau sensors are faulty or silent.",
+            "",
+            "Without --local every sensor signs its own readings, which a group of four replicas orders and fuses.",
+            "",
+            "Exit status: 0 whatever the outcomes, 1 after a malformed line or a label that stands for several rounds,"
+                    + " 2 for wrong usage, 3 if the group fails."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+final class FuseCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Option(names = "--input", required = true, paramLabel = "FILE", description = "the readings; - for standard input")
+    private Path input;
+
+    @Option(names = "--tau", paramLabel = "T", description = "how many sensors may be faulty, less than half of them")
+    private @Nullable Integer tau;
+
+    @Option(
+            names = "--estimator",
+            paramLabel = "NAME",
+            defaultValue = "BI_MIDPOINT",
+            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
+    private Estimator estimator;
+
+    @Option(
+            names = "--roster",
+            paramLabel = "KIND",
+            description = "fixed: every sensor counts in every round; changing: only from its first reading to its last"
+                    + " (default: fixed, unless most rounds would have no answer)")
+    private Optional<SensorRoster.Kind> roster = Optional.empty();
+
+    @Option(names = "--local", description = "fuse here, without a group")
+    private boolean local;
+
+    @Option(names = "--engine", paramLabel = "NAME", description = "which engine orders; default: smart")
+    private @Nullable String engine;
+
+    @Option(names = "--json", description = "one JSON object a round")
+    private boolean json;
+
+    @Mixin
+    private ReadingOptions options;
+
+    @Override
+    public Integer call() throws UsageException {
+        if (tau != null && tau < 0) {
+            throw new UsageException("expected --tau of at least 0, got " + tau);
+        }
+        if (local && engine != null) {
+            throw new UsageException("expected no --engine with --local, which starts no group");
+        }
+        Optional<String> wantedEngine = Engines.wanted(engine);
+        PrintWriter err = spec.commandLine().getErr();
+        try (Table table = options.open(input, new ProgressPrinter(err))) {
+            ReadingsFile file = new ReadingsFile(table, options.wanted());
+            say("read as: " + file.description());
+            FileSurvey survey = FileSurvey.of(file, err::println);
+            if (!survey.silent().isEmpty()) {
+                say("no readings of " + Table.quoted(survey.silent())
+                        + ", which counts as silent in every round; --where leaves it out");
+            }
+            if (tau == null || file.lacksHalfWidth()) {
+                throw new UsageException(missingOptions(file, survey));
+            }
+            return fuse(file, survey, parameters(survey, tau), wantedEngine);
+        }
+    }
+
+    private void say(String line) {
+        spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
+    }
+
+    private FusionParameters parameters(FileSurvey survey, int faulty) throws UsageException {
+        int sensors = survey.sensors().size();
+        if (FusionParameters.check(sensors, faulty) != FusionParameters.Status.LEGAL) {
+            throw new UsageException(
+                    "expected 2*tau < N, got tau " + faulty + " and N " + sensors + " sensors in " + input);
+        }
+        return new FusionParameters(sensors, faulty);
+    }
+
+    private int fuse(ReadingsFile file, FileSurvey survey, FusionParameters parameters, Optional<String> wantedEngine)
+            throws UsageException {
+        UnitScale scale = survey.scale(parameters.tau());
+        FuseAdvice advice = new FuseAdvice(parameters, scale, file.halfWidth());
+        AlarmWidth alarms = new AlarmWidth(parameters.tau());
+        FusedRowPrinter printer = new FusedRowPrinter(spec.commandLine().getOut(), scale, json);
+        FusedRow.Sink rows = row -> {
+            printer.row(row);
+            advice.row(row);
+        };
+        RoundReader.Rounds reader =
+                new RoundReader(file, survey, options.rules(), parameters.tau(), scale).rounds(roster, this::say);
+        RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
+            advice.round(round);
+            alarms.round(round);
+            fusion.round(round);
+        });
+        if (local) {
+            rounds.forEach(new LocalFusion(parameters, estimator, survey.sensors(), rows));
+        } else {
+            GroupFusion.fuse(new GroupFusion.Task(parameters, estimator, survey.sensors(), rows), wantedEngine, rounds);
+        }
+        String together = options.rules().isByInterval()
+                ? ": take longer ones, or add --hold 1h if the file holds only changes"
+                : new FuseTrial(file, survey, parameters, options.rules(), roster)
+                        .interval(advice)
+                        .map(length -> "; they report at times of their own: add --every " + length)
+                        .orElse("");
+        advice.lines(file.areEnds(), together).forEach(this::say);
+        advice.alarmLine(alarms, survey.sensors(), file.areEnds()).ifPresent(this::say);
+        return survey.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
+    }
+
+    /** What is missing, and options that fit the file. */
+    private String missingOptions(ReadingsFile file, FileSurvey survey) throws UsageException {
+        int sensors = survey.sensors().size();
+        int usual = sensors > 3 ? (sensors - 1) / 3 : (sensors - 1) / 2;
+        FusionParameters parameters = parameters(survey, tau == null ? usual : tau);
+        FuseTrial trial = new FuseTrial(file, survey, parameters, options.rules(), roster);
+        List<String> missing = new ArrayList<>();
+        List<String> fitting = new ArrayList<>();
+        if (tau == null) {
+            missing.add("--tau, how many sensors may be faulty");
+            fitting.add("--tau " + parameters.tau());
+        }
+        Optional<String> interval = trial.interval(trial.advice());
+        interval.ifPresent(length -> fitting.add("--every " + length));
+        if (file.lacksHalfWidth()) {
+            missing.add("--half-width, how far an honest sensor may be from the truth");
+            fitting.add("--half-width "
+                    + trial.halfWidth(interval).map(FuseAdvice::plain).orElse("W"));
+        }
+        return "expected " + String.join(", and ", missing) + "; to begin with, try " + String.join(" ", fitting);
+    }
+
+    /** Contributes this command. */
+    public static final class Provider implements CommandProvider {
+        @Override
+        public Object command() {
+            return new FuseCommand();
+        }
+    }
+
+    /** Fuses a file's rounds here, without a group. */
+    static final class LocalFusion implements RoundReader.Sink {
+        private final FusionParameters parameters;
+        private final Estimator estimator;
+        private final List<String> sensors;
+        private final FusedRow.Sink rows;
+        private final FusionScratch scratch;
+
+        LocalFusion(FusionParameters parameters, Estimator estimator, List<String> sensors, FusedRow.Sink rows) {
+            this.parameters = parameters;
+            this.estimator = estimator;
+            this.sensors = sensors;
+            this.rows = rows;
+            scratch = new FusionScratch(parameters.sensors());
+        }
+
+        @Override
+        public void round(RoundReadings round) {
+            rows.row(
+                    round.isLabelUnique()
+                            ? FusedRow.of(
+                                    round.label(),
+                                    round.ids(sensors),
+                                    BrooksIyengar.fuse(
+                                            round.parameters(parameters.tau()), round.reports(), estimator, scratch))
+                            : FusedRow.notUnique(round.label()));
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package org.kingcobra.cli.merit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+
+class MeritCommandTest {
+    private static final Path EXAMPLE = Path.of("../../docs/examples/ratings.csv");
+
+    @TempDir
+    private Path folder;
+
+    private static CommandRun merit(Path file, String seeds, String... more) {
+        return CommandRun.of(
+                Stream.concat(Stream.of("merit", "--ratings", file.toString(), "--seeds", seeds), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    private Path file(String text) throws IOException {
+        return Files.writeString(folder.resolve("ratings.csv"), text);
+    }
+
+    @Test
+    void thePageOnAdviceShowsTheOutputOfItsExample() throws IOException {
+        String page = Files.readString(Path.of("../../docs/advice.md"));
+        for (CommandRun run : List.of(merit(EXAMPLE, "ann"), merit(EXAMPLE, "ann", "--explain", "mallory"))) {
+            assertEquals(ExitCode.OK, run.status(), run.err());
+            assertTrue(page.contains(run.out()), run.out());
+        }
+    }
+
+    @Test
+    void jsonListsTheMembersByMeritAndExplainsOne() throws IOException {
+        Path file = file("source,target,weight\na,b,2\nb,c,-6\n");
+        assertEquals("""
+                {"schema":"kingcobra.merit","version":1,"seeds":["a"],"members":[\
+                {"id":"b","merit":0.75,"trust":2.0,"blame":0.0,"praise":2.0,"seed":false,"ring":false},\
+                {"id":"a","merit":0.5,"trust":0.0,"blame":0.0,"praise":0.0,"seed":true,"ring":false},\
+                {"id":"c","merit":0.25,"trust":0.0,"blame":2.0,"praise":0.0,"seed":false,"ring":false}]}
+                """, merit(file, "a", "--json").out());
+        assertTrue(
+                merit(file, "a", "--json", "--explain", "c")
+                        .out()
+                        .endsWith(
+                                "\"trust_cut\":[],\"blame_cut\":[{\"from\":\"a\",\"to\":\"b\",\"rating\":2,\"capacity\":2.0}]}]}\n"));
+    }
+
+    @Test
+    void aTableWithoutNamesIsReadInTheUsualOrderAndFadesUntilTheGivenTime() throws IOException {
+        Path file = file("1,2,8,1289241911.72836\n1,3,4,1289241941.53378\n");
+        assertTrue(merit(file, "1", "--explain", "2").out().contains("Trust is 8.000"));
+        assertTrue(
+                merit(file, "1", "--explain", "2", "--at", "2011-01-10").out().contains("Trust is 2.000"));
+        assertTrue(merit(file, "1", "--at", "2020-01-01").err().contains("no trust flows from `1`"));
+    }
+
+    @Test
+    void aMalformedLineIsReportedAndLeftOut() throws IOException {
+        CommandRun run =
+                merit(file("rater,ratee,rating,time\na,b,2,1\na,c,11,2\na,d,1.5,3\na,e,1,soon\na,,1,4\n"), "a");
+        assertEquals(ExitCode.FOUND_WRONG, run.status());
+        assertTrue(run.out().startsWith("2 members"), run.out());
+        assertTrue(run.err().contains("line 3 is left out: expected a whole rating from -10 to 10, got \"11\""));
+        assertEquals(
+                4, run.err().lines().filter(line -> line.contains("left out")).count());
+    }
+
+    @Test
+    void anUnknownSeedOrColumnIsAnErrorThatSaysWhatToDo() throws IOException {
+        Path file = file("buyer,seller,stars\na,b,2\n");
+        assertTrue(merit(file, "a").err().contains("name it with --rater-column"));
+        CommandRun run = merit(file, "a,z", "--rater-column=buyer", "--ratee-column=seller", "--rating-column=stars");
+        assertEquals(new CommandRun(ExitCode.USAGE, "", run.err()), run);
+        assertTrue(run.err().contains("no rating names `z`"), run.err());
+    }
+
+    @Test
+    void namesCannotActOnTheTerminal() throws IOException {
+        Path file = file("rater,ratee,rating\na,b\u001b[2J\u009b,2\n");
+        assertFalse(merit(file, "a").out().matches("(?s).*[\u001b\u009b].*"));
+        assertFalse(merit(file, "a", "--json").out().matches("(?s).*[\u001b\u009b].*"));
+    }
+
+    @Test
+    @Tag("full")
+    void allTradersOfARealMarketAreRanked() {
+        Path file = Path.of("../../../shared/data/otc-ratings.csv");
+        assumeTrue(Files.isRegularFile(file), "real data is not here: otc-ratings.csv");
+        CommandRun run = merit(file, "35,1,7", "--json");
+        assertEquals(
+                3_915,
+                Pattern.compile("\"merit\":").matcher(run.out()).results().count());
+        assertEquals(
+                23,
+                Pattern.compile("\"ring\":true").matcher(run.out()).results().count());
+    }
+}

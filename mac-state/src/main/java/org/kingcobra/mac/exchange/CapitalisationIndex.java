@@ -1,0 +1,95 @@
+package org.kingcobra.mac.exchange;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.kingcobra.bft.model.Rational;
+
+/**
+ * An exact stock index: market capitalisation over a divisor. Only prices move the level; every other change adjusts
+ * the divisor. An unknown symbol, an empty index or a number that is not positive is an
+ * {@link IllegalArgumentException}. Source: S&amp;P Dow Jones Indices, Index Mathematics Methodology.
+ *
+ * @param constituents by symbol
+ */
+public record CapitalisationIndex(Map<String, Constituent> constituents, Rational divisor) {
+    /** The outstanding shares of a stock, and the price of one. */
+    public record Constituent(Rational shares, Rational price) {
+        public Constituent {
+            checkPositive("number of shares", shares);
+            checkPositive("price", price);
+        }
+
+        public static Constituent of(long shares, long price) {
+            return new Constituent(Rational.of(shares), Rational.of(price));
+        }
+    }
+
+    public CapitalisationIndex {
+        constituents = ImmutableSortedMap.copyOf(constituents);
+        checkArgument(!constituents.isEmpty(), "expected at least one constituent, got none");
+        checkPositive("divisor", divisor);
+    }
+
+    /** An index that starts at the given level, such as 100. */
+    public static CapitalisationIndex startingAt(Rational level, Map<String, Constituent> constituents) {
+        checkPositive("level", level);
+        return new CapitalisationIndex(
+                constituents, capitalisation(constituents).dividedBy(level));
+    }
+
+    public Rational level() {
+        return capitalisation(constituents).dividedBy(divisor);
+    }
+
+    /** After a trade at this price. */
+    public CapitalisationIndex withPrice(String symbol, long price) {
+        return new CapitalisationIndex(
+                replace(symbol, new Constituent(get(symbol).shares(), Rational.of(price))), divisor);
+    }
+
+    /** After each share became {@code ratio} shares. */
+    public CapitalisationIndex withSplit(String symbol, Rational ratio) {
+        checkPositive("ratio", ratio);
+        Constituent old = get(symbol);
+        return with(
+                symbol, new Constituent(old.shares().times(ratio), old.price().dividedBy(ratio)));
+    }
+
+    /** Adds a constituent, or restates one after a share issue or a special dividend. */
+    public CapitalisationIndex with(String symbol, Constituent constituent) {
+        return startingAt(level(), replace(symbol, constituent));
+    }
+
+    public CapitalisationIndex without(String symbol) {
+        Map<String, Constituent> rest = new TreeMap<>(constituents);
+        rest.remove(symbol, get(symbol));
+        return startingAt(level(), rest);
+    }
+
+    private Constituent get(String symbol) {
+        Constituent found = constituents.get(symbol);
+        if (found == null) {
+            throw new IllegalArgumentException("expected a constituent of the index, got " + symbol);
+        }
+        return found;
+    }
+
+    private Map<String, Constituent> replace(String symbol, Constituent constituent) {
+        Map<String, Constituent> changed = new TreeMap<>(constituents);
+        changed.put(symbol, constituent);
+        return changed;
+    }
+
+    private static Rational capitalisation(Map<String, Constituent> constituents) {
+        return constituents.values().stream()
+                .map(one -> one.shares().times(one.price()))
+                .reduce(Rational.ZERO, Rational::plus);
+    }
+
+    private static void checkPositive(String what, Rational number) {
+        checkArgument(number.signum() > 0, "expected a positive %s, got %s", what, number);
+    }
+}
