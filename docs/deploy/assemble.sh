@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the command line and copies its jars into a new folder. A host then needs Java alone:
-#     java -cp 'FOLDER/*' org.kingcobra.cli.KingCobra version
+#     java -cp 'FOLDER/*' org.kingcobra.server.KingCobra version
 set -euo pipefail
 
 target=${1:?expected a folder that does not exist yet}

@@ -9,7 +9,7 @@ public record CommandRun(int status, String out, String err) {
     public static CommandRun of(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = KingCobra.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+        int status = TestedCommands.ALL.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
         return new CommandRun(status, out.toString(), err.toString());
     }
 

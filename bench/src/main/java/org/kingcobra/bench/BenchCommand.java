@@ -19,7 +19,6 @@ import org.kingcobra.bench.report.JsonReport;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
@@ -44,7 +43,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 if all was measured, 2 for wrong usage, 3 if a group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -231,13 +230,5 @@ final class BenchCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.print(text);
         out.flush();
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new BenchCommand();
-        }
     }
 }

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.launcher.Launcher;
 
 class BenchCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        return KingCobra.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+        return Launcher.COMMANDS.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
     }
 
     @Test

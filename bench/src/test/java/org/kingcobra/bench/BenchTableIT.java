@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.launcher.Launcher;
 
 /** The whole way with the shortest windows: every peer runs, nothing else is printed, nothing is left behind. */
 class BenchTableIT {
@@ -46,7 +46,7 @@ class BenchTableIT {
         PrintStream systemOut = System.out;
         System.setOut(new PrintStream(noise, true, StandardCharsets.UTF_8));
         try {
-            int status = KingCobra.run(
+            int status = Launcher.COMMANDS.run(
                     new PrintWriter(out, true),
                     new PrintWriter(err, true),
                     "bench",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.launcher.Launcher;
 import org.kingcobra.shop.Inventory;
 import org.kingcobra.shop.Restocking;
 
@@ -31,7 +31,7 @@ class ComparisonIT {
                 .toArray(String[]::new);
         assertEquals(
                 status,
-                KingCobra.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments),
+                Launcher.COMMANDS.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments),
                 err::toString);
         assertTrue(ProcessHandle.current().children().count() <= children);
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.cli.CommandProvider;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.server.KingCobra;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import picocli.CommandLine;

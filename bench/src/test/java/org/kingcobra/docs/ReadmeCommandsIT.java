@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.launcher.Launcher;
 
 /** Types what the README tells a user to type. */
 @Tag("smoke")
@@ -68,7 +68,7 @@ class ReadmeCommandsIT {
                 .splitToStream(command)
                 .map(word -> word.startsWith("docs/") ? ROOT.resolve(word).toString() : word)
                 .toArray(String[]::new);
-        int status = KingCobra.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+        int status = Launcher.COMMANDS.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
         assertEquals(ExitCode.OK, status, err::toString);
         return out.toString();
     }

@@ -122,7 +122,7 @@ class SeveralMachinesIT {
     void aShellRunsThemAsWritten(@TempDir Path folder) throws IOException, InterruptedException {
         Path launcher = Files.writeString(
                 folder.resolve("kingcobra"),
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.cli.KingCobra \"$@\"\n");
+                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.launcher.Launcher \"$@\"\n");
         assertTrue(launcher.toFile().setExecutable(true));
         ProcessBuilder shell = new ProcessBuilder(
                         "bash", "-ec", "trap 'kill $(jobs -p); wait' EXIT\n" + String.join("\n", commands()))

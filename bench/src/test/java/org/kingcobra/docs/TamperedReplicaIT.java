@@ -49,7 +49,7 @@ class TamperedReplicaIT {
     private void type(List<String> lines) throws IOException {
         Path launcher = Files.writeString(
                 folder.resolve("kingcobra"),
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.cli.KingCobra \"$@\"\n");
+                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.launcher.Launcher \"$@\"\n");
         assertTrue(launcher.toFile().setExecutable(true));
         String script = String.join("\n", lines).replace("--port 7410", "--hosts " + FreeHosts.of(5));
         ProcessBuilder builder = new ProcessBuilder(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.cli.CommandRun;
 
 /** That a run is a function of its scenario, and of nothing that is another in each Java machine: addresses, seeds, timing. */
 @Tag("nightly")
@@ -40,7 +40,7 @@ class OtherMachinesTest {
                 option,
                 "-cp",
                 System.getProperty("java.class.path"),
-                KingCobra.class.getName()));
+                Launcher.class.getName()));
         command.addAll(arguments);
         Process machine = new ProcessBuilder(command)
                 .redirectOutput(out.toFile())

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ImmutableList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,7 +19,6 @@ import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
-import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.ledger.HopKind;
 
 class HopReaderTest {
@@ -29,10 +30,14 @@ class HopReaderTest {
     void changeIsNoNewMoney() {
         pure.execute(Cast.MINT.id(), new Mint(100, 1, alice));
         pure.executeAsService(alice, new Money.Pay(bob, 23)).orThrow();
-        MoneyFlowGraph<ClientId> graph = MoneyFlowGraph.of(new HopReader(pure::read));
+        Map<ClientId, Long> netReceived = new HashMap<>();
+new HopReader(pure::read).forEachRemaining(move -> {
+netReceived.merge(move.payer(), -move.value(), Long::sum);
+netReceived.merge(move.payee(), move.value(), Long::sum);
+});
         assertEquals(
                 List.of(-100L, 77L, 23L),
-                Stream.of(Cast.MINT.id(), alice, bob).map(graph::storage).toList());
+                Stream.of(Cast.MINT.id(), alice, bob).map(netReceived::get).toList());
     }
 
     @Test

@@ -122,7 +122,7 @@ public final class ProcessGroup implements AutoCloseable {
         command.addAll(List.of(
                 "-Xmx2g", "-Djava.io.tmpdir=" + folder.path())); // A killed JVM leaves its native libraries there.
         command.addAll(Splitter.on(' ').omitEmptyStrings().splitToList(System.getProperty(JAVA_OPTIONS, "")));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "org.kingcobra.cli.KingCobra", "replica"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "org.kingcobra.server.KingCobra", "replica"));
         command.addAll(List.of("--config", groupFile().toString(), "--id", "" + id));
         command.addAll(List.of("--data", data(id).toString(), "--service", release.getName()));
         command.addAll(List.of("--durability", durability.name()));
@@ -139,7 +139,7 @@ public final class ProcessGroup implements AutoCloseable {
                 "-Xmx" + heapMegabytes + "m",
                 "-cp",
                 System.getProperty("java.class.path"),
-                "org.kingcobra.cli.KingCobra",
+                "org.kingcobra.server.KingCobra",
                 "backup",
                 "--config",
                 groupFile().toString(),

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.sim;
 
-import org.kingcobra.cli.CommandProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
@@ -15,12 +14,4 @@ import picocli.CommandLine.HelpCommand;
             HelpCommand.class
         },
         mixinStandardHelpOptions = true)
-final class SimCommand {
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new SimCommand();
-        }
-    }
-}
+public final class SimCommand {}

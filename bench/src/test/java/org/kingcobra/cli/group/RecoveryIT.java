@@ -31,7 +31,7 @@ import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.FreeHosts;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.launcher.Launcher;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Trail;
@@ -77,7 +77,7 @@ class RecoveryIT {
                             "-Djava.io.tmpdir=" + folder,
                             "-cp",
                             System.getProperty("java.class.path"),
-                            KingCobra.class.getName(),
+                            Launcher.class.getName(),
                             "replica",
                             "--config",
                             file(name + "/group.yaml"),

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
         description = "Prints which build this is and on what it runs.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class VersionCommand implements Callable<Integer> {
+public final class VersionCommand implements Callable<Integer> {
     static final String SCHEMA = "kingcobra.version";
     static final int SCHEMA_VERSION = 1;
 
@@ -54,13 +54,5 @@ final class VersionCommand implements Callable<Integer> {
             throw new AssertionError("a string writer does no input or output", e);
         }
         return text.toString();
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new VersionCommand();
-        }
     }
 }

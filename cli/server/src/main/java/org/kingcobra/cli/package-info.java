@@ -1,7 +1,4 @@
-/**
- * The command line {@code kingcobra}: parses options, reads files, starts groups, prints. May touch files, threads and clocks.
- * Open {@link org.kingcobra.cli.KingCobra} first.
- */
+/** The parts that all commands share: the runner, exit statuses, safe output and the standard services. */
 @NullMarked
 package org.kingcobra.cli;
 

@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
             "It prints uphold, reject or abstain. --as may name several keys, with commas. See docs/how-to/arbitrate.md."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class ArbiterCommand implements Callable<Integer> {
+public final class ArbiterCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -135,13 +134,5 @@ final class ArbiterCommand implements Callable<Integer> {
 
     private void say(String line) {
         spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new ArbiterCommand();
-        }
     }
 }

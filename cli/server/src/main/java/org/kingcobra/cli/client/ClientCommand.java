@@ -30,7 +30,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.SafeText;
@@ -39,8 +38,8 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.typed.TypedMarket;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -48,12 +47,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "client",
+        name = "client", modelTransformer = ClientCommand.VerbList.class,
         description = "Sends one command to a running group.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nCommands:%n")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class ClientCommand implements Callable<Integer> {
+public final class ClientCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -295,11 +294,8 @@ final class ClientCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            CommandLine line = new CommandLine(new ClientCommand());
+    /** Lists the verbs at the end of the help. */
+static final class VerbList implements IModelTransformer { @Override public CommandSpec transform(CommandSpec command) {
             Stream<String> key = Stream.of(
                     Strings.padEnd("  sell TYPE PRICE SECONDS PROG...", 35, ' ')
                             + "answer orders with a program, and contest disputes",
@@ -308,11 +304,8 @@ final class ClientCommand implements Callable<Integer> {
                     Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
                     Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
                     Strings.padEnd("  key NAME", 35, ' ') + "print a public key; make it if it is new");
-            line.getCommandSpec()
-                    .usageMessage()
+            command.usageMessage()
                     .footer(Stream.concat(Arrays.stream(Verb.values()).map(Verb::help), key)
                             .toArray(String[]::new));
-            return line;
-        }
-    }
+            return command; } }
 }

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class GatewayCommand implements Callable<Integer> {
+public final class GatewayCommand implements Callable<Integer> {
     private static final int CONNECTIONS_MAX = 256;
     private static final int CONSUMERS_MAX = 64;
     private static final Duration LINE_TIMEOUT = Duration.ofMinutes(5);
@@ -174,13 +173,5 @@ final class GatewayCommand implements Callable<Integer> {
 
     private void log(String line) {
         spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new GatewayCommand();
-        }
     }
 }

@@ -15,7 +15,6 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.ServiceOptions;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class VerifyCommand implements Callable<Integer> {
+public final class VerifyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -104,13 +103,5 @@ final class VerifyCommand implements Callable<Integer> {
                     + config.history().orElseThrow());
         }
         return checked;
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new VerifyCommand();
-        }
     }
 }

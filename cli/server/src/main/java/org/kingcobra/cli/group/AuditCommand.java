@@ -15,7 +15,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ForkAudit;
 import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.SafeText;
@@ -38,7 +37,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0, 1 after a fork or a faulty replica, 2 for wrong usage or nothing to compare."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class AuditCommand implements Callable<Integer> {
+public final class AuditCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -104,13 +103,5 @@ final class AuditCommand implements Callable<Integer> {
             }
         }
         return files;
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new AuditCommand();
-        }
     }
 }

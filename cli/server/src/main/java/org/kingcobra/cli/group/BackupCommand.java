@@ -13,7 +13,6 @@ import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -29,7 +28,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand implements Callable<Integer> {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     @Spec
@@ -99,14 +98,6 @@ final class BackupCommand implements Callable<Integer> {
                     .getErr()
                     .println(SafeText.line("kingcobra: no backup was written: " + RecoverCommand.describe(e)));
             return ExitCode.GROUP_FAILED;
-        }
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new BackupCommand();
         }
     }
 }

@@ -24,7 +24,6 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ProofFile;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.SafeText;
@@ -41,7 +40,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class ConvictionsCommand implements Callable<Integer> {
+public final class ConvictionsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -202,13 +201,5 @@ final class ConvictionsCommand implements Callable<Integer> {
 
     private static String hex(ClientId key) {
         return HexFormat.of().formatHex(key.key().toByteArray());
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new ConvictionsCommand();
-        }
     }
 }

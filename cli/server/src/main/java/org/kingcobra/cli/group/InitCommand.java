@@ -10,7 +10,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class InitCommand implements Callable<Integer> {
+public final class InitCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -76,13 +75,5 @@ final class InitCommand implements Callable<Integer> {
         GroupConfig config = made.withClients(clients).withServices(StandardServices.settings(clients));
         config.save(target.folder.resolve(GroupConfig.FILE_NAME));
         return config;
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new InitCommand();
-        }
     }
 }

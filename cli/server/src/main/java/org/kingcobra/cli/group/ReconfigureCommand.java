@@ -30,7 +30,6 @@ import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -50,7 +49,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class ReconfigureCommand implements Callable<Integer> {
+public final class ReconfigureCommand implements Callable<Integer> {
     private static final String KEY = "a public key in hexadecimal, or the name of a key";
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
@@ -329,13 +328,5 @@ final class ReconfigureCommand implements Callable<Integer> {
 
     private void warn(String what) {
         spec.commandLine().getErr().println(SafeText.line("kingcobra: " + what));
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new ReconfigureCommand();
-        }
     }
 }

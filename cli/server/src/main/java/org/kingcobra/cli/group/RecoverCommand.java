@@ -23,7 +23,6 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.ServiceOptions;
@@ -44,7 +43,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class RecoverCommand implements Callable<Integer> {
+public final class RecoverCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -176,13 +175,5 @@ final class RecoverCommand implements Callable<Integer> {
         lines.add("Clients keep their keys, and need the new group.yaml. Keys beside it: "
                 + String.join(", ", clientKeys));
         lines.forEach(line -> spec.commandLine().getOut().print(SafeText.line(line) + "\n"));
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new RecoverCommand();
-        }
     }
 }

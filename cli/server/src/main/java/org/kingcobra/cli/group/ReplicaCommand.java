@@ -19,7 +19,6 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.ServiceOptions;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class ReplicaCommand implements Callable<Integer> {
+public final class ReplicaCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -160,13 +159,5 @@ final class ReplicaCommand implements Callable<Integer> {
 
     private void say(String what) {
         spec.commandLine().getOut().append("replica " + id + " " + what + "\n").flush();
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new ReplicaCommand();
-        }
     }
 }

@@ -6,7 +6,6 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ProtoFile;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class SchemaCommand implements Callable<Integer> {
+public final class SchemaCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -49,13 +48,5 @@ final class SchemaCommand implements Callable<Integer> {
         }
         spec.commandLine().getOut().print(GroupFileOptions.checked(() -> ProtoFile.print(schema, packageName)));
         return ExitCode.OK;
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new SchemaCommand();
-        }
     }
 }

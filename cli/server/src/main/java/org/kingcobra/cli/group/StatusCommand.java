@@ -18,7 +18,6 @@ import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -145,13 +144,5 @@ final class StatusCommand implements Callable<Integer> {
                 report.linkedPeers(),
                 report.formatVersion(),
                 report.certificateExpiry());
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new StatusCommand();
-        }
     }
 }

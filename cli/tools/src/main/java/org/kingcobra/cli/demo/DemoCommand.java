@@ -8,14 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.Engines;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.MeasuredField;
 import org.kingcobra.cli.fuse.ReadingOptions;
-import org.kingcobra.cli.tools.Engines;
 import org.kingcobra.demo.Cast;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 if every invariant holds, 1 if one is broken or a line malformed, 2 for wrong usage, 3 if the group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand implements Callable<Integer> {
     private static final int USUAL_MEMBERS = 257;
     private static final double USUAL_CORRUPT = 0.25;
     private static final int USUAL_ROUNDS = 75;
@@ -152,14 +151,6 @@ final class DemoCommand implements Callable<Integer> {
     private static void expect(boolean condition, String message) throws UsageException {
         if (!condition) {
             throw new UsageException(message);
-        }
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new DemoCommand();
         }
     }
 }

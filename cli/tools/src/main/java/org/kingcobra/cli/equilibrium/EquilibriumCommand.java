@@ -16,7 +16,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
@@ -50,7 +49,7 @@ import picocli.CommandLine.Spec;
             "See docs/prices.md."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class EquilibriumCommand implements Callable<Integer> {
+public final class EquilibriumCommand implements Callable<Integer> {
     private static final int ROWS_SHOWN = 12;
     private static final long DRAWN_UTILITIES_MAX = 4_000_000;
 
@@ -296,13 +295,5 @@ final class EquilibriumCommand implements Callable<Integer> {
 
     private static String number(Object number) {
         return number instanceof Double value ? String.format(Locale.ROOT, "%.10g", value) : number.toString();
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new EquilibriumCommand();
-        }
     }
 }

@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Rational;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.SafeText;
@@ -41,7 +40,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class FlowCommand implements Callable<Integer> {
+public final class FlowCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -270,13 +269,5 @@ final class FlowCommand implements Callable<Integer> {
                 matches.size(),
                 HtmlReport.cell(matches.isEmpty() ? graph.parties() : matches));
         return matches.get(0);
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new FlowCommand();
-        }
     }
 }

@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.cli.Engines;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
-import org.kingcobra.cli.tools.Engines;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
@@ -48,7 +47,7 @@ import picocli.CommandLine.Spec;
                     + " 2 for wrong usage, 3 if the group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class FuseCommand implements Callable<Integer> {
+public final class FuseCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -175,14 +174,6 @@ final class FuseCommand implements Callable<Integer> {
                     + trial.halfWidth(interval).map(FuseAdvice::plain).orElse("W"));
         }
         return "expected " + String.join(", and ", missing) + "; to begin with, try " + String.join(" ", fitting);
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new FuseCommand();
-        }
     }
 
     /** Fuses a file's rounds here, without a group. */

@@ -13,7 +13,6 @@ import org.kingcobra.bft.time.CausalGraph;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.time.EventStamp;
 import org.kingcobra.bft.time.NetEvent;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a line is refused, the edges form a cycle, or the files disagree."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class EventNetCommand implements Callable<Integer> {
+public final class EventNetCommand implements Callable<Integer> {
     @Parameters(paramLabel = "EDGES", description = "a file with lines of cause,effect")
     private Path input;
 
@@ -146,13 +145,5 @@ final class EventNetCommand implements Callable<Integer> {
 
     private int firstIndex() {
         return zeroBased ? 0 : 1;
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new EventNetCommand();
-        }
     }
 }

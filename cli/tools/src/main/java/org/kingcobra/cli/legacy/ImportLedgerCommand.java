@@ -10,7 +10,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.time.EventNetText.Lines;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
 import org.kingcobra.mac.CoinText;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a line is refused or the edges file differs."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class ImportLedgerCommand implements Callable<Integer> {
+public final class ImportLedgerCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description = "lines of commodity:buy:#uuid:denomination - buyer,seller - (buyer,seller)#")
@@ -102,13 +101,5 @@ final class ImportLedgerCommand implements Callable<Integer> {
             }
         }
         unmatched.forEach(edge -> problems.add("no accepted transaction has the edge " + edge));
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new ImportLedgerCommand();
-        }
     }
 }

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a record is malformed or reuses an id for other content."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class ImportQueueCommand implements Callable<Integer> {
+public final class ImportQueueCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "a REQUEST_REPLY.queue file")
     private Path input;
 
@@ -74,13 +73,5 @@ final class ImportQueueCommand implements Callable<Integer> {
         }
         read.malformed().forEach(malformed -> records.put(malformed.expected(), malformed.record() + 1));
         return records.build().asMap();
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new ImportQueueCommand();
-        }
     }
 }

@@ -24,7 +24,6 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.cli.CommandProvider;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.SafeText;
@@ -53,7 +52,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0, 1 after a malformed line, 2 for wrong usage."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class MeritCommand implements Callable<Integer> {
+public final class MeritCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -200,13 +199,5 @@ final class MeritCommand implements Callable<Integer> {
 
     private void say(String line) {
         spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
-    }
-
-    /** Contributes this command. */
-    public static final class Provider implements CommandProvider {
-        @Override
-        public Object command() {
-            return new MeritCommand();
-        }
     }
 }

@@ -56,10 +56,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.KingCobra;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.Verdict;
+import org.kingcobra.tools.Tools;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -112,7 +112,7 @@ class ConsoleIT {
 
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
-        console = new Thread(() -> KingCobra.run(writer, writer, "console", "--config=" + file, "--port=0"));
+        console = new Thread(() -> Tools.COMMANDS.run(writer, writer, "console", "--config=" + file, "--port=0"));
         console.start();
         await("the console's first line", () -> out.toString().contains("\n"));
         Matcher address = Pattern.compile("http://\\S+").matcher(out.toString());
@@ -252,7 +252,7 @@ class ConsoleIT {
         await("the file " + file, () -> Files.exists(file) && Files.size(file) > 0);
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
-        int status = KingCobra.run(
+        int status = Tools.COMMANDS.run(
                 writer, writer, "verify", file.toString(), "--config=" + folder.resolve(GroupConfig.FILE_NAME));
         assertEquals(ExitCode.OK, status, out::toString);
         return ProofFile.verify(ByteString.copyFrom(Files.readAllBytes(file)), config.chain())

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.KingCobra;
+import org.kingcobra.tools.Tools;
 
 /** Files larger than the memory, in a Java machine of its own with 12 MB of heap. */
 class LargeFileIT {
@@ -82,7 +82,7 @@ class LargeFileIT {
                                 "-XX:+UseSerialGC",
                                 "-cp",
                                 System.getProperty("java.class.path"),
-                                KingCobra.class.getName(),
+                                Tools.class.getName(),
                                 "fuse",
                                 "--local",
                                 "--tau",

@@ -1,10 +1,8 @@
-package org.kingcobra.cli.tools;
+package org.kingcobra.cli;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.cli.SafeText;
-import org.kingcobra.cli.UsageException;
 
 /** The ordering engines on the class path. */
 public final class Engines {

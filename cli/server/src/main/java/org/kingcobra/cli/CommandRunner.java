@@ -1,14 +1,18 @@
 package org.kingcobra.cli;
 
-import com.google.common.collect.Streams;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.GroupStartException;
@@ -19,7 +23,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 
-/** The entry point: {@code kingcobra SUBCOMMAND}. */
+/** Parses a command line, runs its subcommand, and turns a failure into one line and an exit status. */
 @Command(
         name = "kingcobra",
         description = "A Byzantine-fault-tolerant replicated state machine that names corrupt nodes and proves it.",
@@ -34,10 +38,21 @@ import picocli.CommandLine.TypeConversionException;
             "3:the group could not be started or did not answer, or the output could not be written",
             "4:an approval was recorded, and other key holders must run the same command"
         })
-public final class KingCobra {
-    private KingCobra() {}
+public final class CommandRunner {
+    private final List<CommandGroup> groups;
 
-    public static void main(String[] arguments) {
+/** @param groups in the order of the help */
+public CommandRunner(List<CommandGroup> groups) {
+this.groups = List.copyOf(groups);
+}
+
+/** A runner with further subcommands, which the help lists after these. */
+public CommandRunner with(CommandGroup... further) {
+return new CommandRunner(Stream.concat(groups.stream(), Stream.of(further)).toList());
+}
+
+/** Runs one command line on the standard streams, and ends the process with its exit status. */
+public void runAndExit(String... arguments) {
         if (keepsRunning(List.of(arguments))) {
             prepareServer();
         }
@@ -67,43 +82,44 @@ public final class KingCobra {
     }
 
     /** Runs one command line and returns its exit status. */
-    public static int run(PrintWriter out, PrintWriter err, String... arguments) {
-        return run(ServiceLoader.load(CommandProvider.class), out, err, arguments);
-    }
-
-    static int run(Iterable<CommandProvider> commands, PrintWriter out, PrintWriter err, String... arguments) {
-        CommandLine line = new CommandLine(new KingCobra());
-        needed(commands, arguments).forEach(line::addSubcommand);
+    public int run(PrintWriter out, PrintWriter err, String... arguments) {
+CommandLine line = new CommandLine(this);
+needed(arguments).forEach(line::addSubcommand);
+line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, this::listCommands);
         failWithGroupFailed(line);
-        return line.registerConverter(int.class, KingCobra::smallNumber)
-                .registerConverter(Integer.class, KingCobra::smallNumber)
+        return line.registerConverter(int.class, CommandRunner::smallNumber)
+                .registerConverter(Integer.class, CommandRunner::smallNumber)
                 .registerConverter(long.class, text -> number(text, Long.MIN_VALUE, Long.MAX_VALUE))
                 .setOut(out)
                 .setErr(err)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler(KingCobra::explainUsage)
-                .setExecutionExceptionHandler(KingCobra::explainFailure)
+                .setParameterExceptionHandler(CommandRunner::explainUsage)
+                .setExecutionExceptionHandler(CommandRunner::explainFailure)
                 .execute(arguments);
     }
 
     /** The subcommand that is named, or else all. Reading the options of all takes a tenth of a replica's start. */
-    private static List<Object> needed(Iterable<CommandProvider> commands, String... arguments) {
-        List<Object> all =
-                Streams.stream(commands).map(CommandProvider::command).toList();
-        for (Object command : all) {
-            Command declared = command.getClass().getAnnotation(Command.class);
-            if (declared != null && arguments.length > 0 && declared.name().equals(arguments[0])) {
-                return List.of(command);
-            }
-        }
-        return all;
-    }
+    private List<Class<?>> needed(String... arguments) {
+List<Class<?>> all = groups.stream().flatMap(group -> group.commands().stream()).toList();
+List<Class<?>> named = all.stream().filter(command -> arguments.length > 0 && CommandGroup.nameOf(command).equals(arguments[0])).toList();
+return named.isEmpty() ? all : named;
+}
+
+private String listCommands(CommandLine.Help help) {
+StringBuilder text = new StringBuilder();
+for (CommandGroup group : groups) {
+List<String> names = Lists.transform(group.commands(), CommandGroup::nameOf);
+text.append(help.createHeading("%n%s:%n", group.heading())).append(help.commandList(Maps.toMap(names, help.subcommands()::get)));
+}
+return text + help.createHeading("%n'kingcobra help COMMAND' explains one command.%n");
+}
 
     private static int smallNumber(String text) {
         return Math.toIntExact(number(text, Integer.MIN_VALUE, Integer.MAX_VALUE));
     }
 
-    /** Says what it would have taken, which picocli's own converters do not. */
+    /** Names the expected range in its error, which picocli's own converters do not. */
     private static long number(String text, long least, long most) {
         Optional<Long> number = Optional.ofNullable(Longs.tryParse(text));
         return number.filter(value -> value >= least && value <= most)
@@ -113,7 +129,7 @@ public final class KingCobra {
 
     private static void failWithGroupFailed(CommandLine line) {
         line.getCommandSpec().exitCodeOnExecutionException(ExitCode.GROUP_FAILED);
-        line.getSubcommands().values().forEach(KingCobra::failWithGroupFailed);
+        line.getSubcommands().values().forEach(CommandRunner::failWithGroupFailed);
     }
 
     private static int explainUsage(ParameterException wrong, String[] arguments) {
