@@ -9,7 +9,7 @@ import org.kingcobra.mac.*;
 /** A box office names an offence of its own: to reserve a seat while the last one is unpaid. Needs arbiter-voting. */
 public class Hoarder {
     static final Offence HOARDING = Offence.named("hoarding");
-    record Reserve(int seat) implements Command<Answer.Done> {}
+    record Reserve(int replicaId) implements Command<Answer.Done> {}
     record Confirm() implements Command<Answer.Done> {}
     enum Refusal { SUSPENDED }
 
@@ -18,7 +18,7 @@ public class Hoarder {
         service.action(Reserve.class, (reserve, call) -> {
             call.require(call.standing(call.client()) != Standing.SUSPENDED, Refusal.SUSPENDED);
             HOARDING.observe(call, call.client(), unpaid.contains(call.client())); // one call, good or bad
-            unpaid.put(call.client(), reserve.seat());
+            unpaid.put(call.client(), reserve.replicaId());
         });
         service.action(Confirm.class, (confirm, call) -> unpaid.remove(call.client()));
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
@@ -22,7 +22,7 @@ import org.kingcobra.bft.service.Invocation;
  * service.timer(Expired.class, (expired, call) -> HOARDING.observe(call, expired.client(), true));
  * }</pre>
  *
- * <p>In a group without a court, each call refuses the command as {@link HostStatus#UNKNOWN_REQUEST}.
+ * <p>In a group without a court, each call refuses the command as {@link CoreStatus#UNKNOWN_REQUEST}.
  *
  * @param test adds up the observations of one key
  * @param suspension how long a proof or an alarm suspends; at most a year

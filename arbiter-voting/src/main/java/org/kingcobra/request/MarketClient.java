@@ -11,7 +11,7 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.Purse;
+import org.kingcobra.mac.Wallet;
 import org.kingcobra.request.MarketCommands.DecideSuggestion;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -35,11 +35,11 @@ import org.kingcobra.request.MarketEvents.RequestOpened;
  */
 public final class MarketClient {
     private final Client client;
-    private final Purse purse;
+    private final Wallet purse;
 
     public MarketClient(Client client) {
         this.client = client;
-        purse = Purse.of(client);
+        purse = Wallet.of(client);
     }
 
     public ClientId id() {
@@ -91,7 +91,7 @@ public final class MarketClient {
     }
 
     /**
-     * Publishes a request and pays into escrow. The {@link Purse} records the order first, as it does a payment.
+     * Publishes a request and pays into escrow. The {@link Wallet} records the order first, as it does a payment.
      *
      * @throws IllegalStateException if another payment of this client uses one of the coins
      * @throws ClientException if nothing was sent and nothing will be: the coins are free

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.service.Declaration;
@@ -54,7 +54,7 @@ class GoldenCommandsTest {
         commands.forEach((name, command) -> {
             Reply reply = bench.harness.execute(MarketBench.BORIS, NamedRequest.TAG, command);
             assertFalse(
-                    reply.is(HostStatus.MALFORMED_COMMAND) || reply.is(HostStatus.UNKNOWN_REQUEST),
+                    reply.is(CoreStatus.MALFORMED_COMMAND) || reply.is(CoreStatus.UNKNOWN_REQUEST),
                     () -> name + ": " + reply.text());
         });
     }

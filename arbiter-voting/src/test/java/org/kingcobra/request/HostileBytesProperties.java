@@ -15,7 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.BeforeTry;
 import net.jqwik.api.statistics.Statistics;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
@@ -38,7 +38,7 @@ class HostileBytesProperties {
         answered(ByteString.copyFrom(payload));
         assertTrue(bench.harness
                 .execute(MarketBench.BELLA, RequestService.TAG, ByteString.copyFrom(payload))
-                .is(HostStatus.MALFORMED_COMMAND));
+                .is(CoreStatus.MALFORMED_COMMAND));
     }
 
     @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
@@ -52,11 +52,11 @@ class HostileBytesProperties {
         Status status = Statuses.of(reply);
         Statistics.collect(status.name());
         assertFalse(status.name().startsWith("STATUS_"), status::name);
-        assertEquals(status == HostStatus.DONE, reply.effective(), "nothing here ends otherwise than done or refused");
+        assertEquals(status == CoreStatus.DONE, reply.effective(), "nothing here ends otherwise than done or refused");
         if (!reply.effective()) {
             assertEquals(before, bench.roots());
         }
-        if (status == HostStatus.MALFORMED_COMMAND) {
+        if (status == CoreStatus.MALFORMED_COMMAND) {
             assertTrue(reply.text().startsWith("expected "), reply::text);
             assertFalse(reply.text().contains("%s"), reply::text);
         }

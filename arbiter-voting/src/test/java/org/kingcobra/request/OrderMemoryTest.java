@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.Purse;
+import org.kingcobra.mac.Wallet;
 
 /** Orders are written down as payments are. */
 class OrderMemoryTest {
@@ -25,7 +25,7 @@ class OrderMemoryTest {
 
     private UnreliableClient program() {
         UnreliableClient client = new UnreliableClient(bench.harness, BELLA);
-        Purse.open(client, new ClientMemory() {
+        Wallet.open(client, new ClientMemory() {
             @Override
             public List<ByteString> read() {
                 return List.copyOf(disk);

@@ -20,7 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Digest;
@@ -213,7 +213,7 @@ class RequestLifeTest {
     void whatTheServicesAboveRefuseHasNotHappenedToMoneyOrGoods() {
         ServiceRequest open = bench.published(1);
         bench.witness().veto(RequestService.RequestEnded.class);
-        bench.refused(HostStatus.RESULT_TOO_LARGE, () -> bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        bench.refused(CoreStatus.RESULT_TOO_LARGE, () -> bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
         assertEquals(RequestState.OPEN, bench.request(open.id()).state());
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -28,7 +28,7 @@ final class Witness implements Service {
     @Override
     public Reply on(DomainEvent event, Ordered cause, Context context) {
         if (vetoed.filter(kind -> kind.isInstance(event)).isPresent()) {
-            return Reply.refused(HostStatus.RESULT_TOO_LARGE);
+            return Reply.refused(CoreStatus.RESULT_TOO_LARGE);
         }
         heard.add(event);
         return Reply.DONE;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.kingcobra.bench.kill.ProcessGroup;
-import org.kingcobra.bench.ledger.Purses;
+import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.PacedLoad;
 import org.kingcobra.bench.measure.Pipeline;
@@ -28,7 +28,7 @@ final class BackupSection {
             stage.report("starting four processes, and minting");
             var unused = group.startAll();
             Pipeline.Shape shape = TransferSection.COALESCED;
-            Pipeline.Target transfers = new Purses(
+            Pipeline.Target transfers = new Wallets(
                             identity -> group.client(identity, ProcessSection.UNDER_FAULTS),
                             stage.scale().coins())
                     .moving(shape.operations());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.ledger.Holders;
-import org.kingcobra.bench.ledger.Purses;
+import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
@@ -46,7 +46,7 @@ final class CapacitySection {
     List<BenchRow> run() {
         long heapBefore = liveHeapBytes();
         try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
-            Purses purses = new Purses(group::client, scale.coins());
+            Wallets purses = new Wallets(group::client, scale.coins());
             List<Window> windows = transfer(purses);
             noteHeap((liveHeapBytes() - heapBefore - purses.heapBytes()) / Stage.REPLICAS);
             noteDelay(purses, "");
@@ -72,14 +72,14 @@ final class CapacitySection {
 
     private void checkpoints(GroupOptions options, String mode) {
         try (ReplicaGroup group = Replicas.embedded(Stage.REPLICAS, options, Holders.ledger())) {
-            Purses purses = new Purses(group::client, scale.coins());
+            Wallets purses = new Wallets(group::client, scale.coins());
             stage.report("warming up");
             probe(purses).run(scale.circulationPace().warmupNanos());
             noteDelay(purses, mode);
         }
     }
 
-    private List<Window> transfer(Purses purses) {
+    private List<Window> transfer(Wallets purses) {
         Load load = new Pipeline(TransferSection.COALESCED, purses.moving(TransferSection.COALESCED.operations()));
         List<Window> windows = new ArrayList<>();
         while (transfers < scale.transfers()) {
@@ -100,7 +100,7 @@ final class CapacitySection {
     }
 
     /** One operation at a time, so none waits in a queue. Every delay counts, also a pause of the collector. */
-    private void noteDelay(Purses purses, String mode) {
+    private void noteDelay(Wallets purses, String mode) {
         Load probe = probe(purses);
         Histogram nanos = new Histogram(Window.LATENCY_DIGITS);
         long probes = Math.min(PROBES, 1 + scale.transfers() / PROBE_TRANSFERS);
@@ -122,7 +122,7 @@ final class CapacitySection {
                 mode + "the same, of those that met no collection", (longestWithoutPause - median) / 1e6, "ms"));
     }
 
-    private static Load probe(Purses purses) {
+    private static Load probe(Wallets purses) {
         return new Pipeline(new Pipeline.Shape(1, 1, PROBE_TRANSFERS), purses.moving(PROBE_TRANSFERS));
     }
 

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.ledger.Holders;
-import org.kingcobra.bench.ledger.Purses;
+import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
@@ -95,7 +95,7 @@ final class EndlessSection {
         try (ReplicaGroup group = Replicas.embedded(1, options, Holders.ledger());
                 Client client = group.client(Identities.generate())) {
             long empty = CapacitySection.liveHeapBytes();
-            Purses purses = new Purses(group::client, scale.coins());
+            Wallets purses = new Wallets(group::client, scale.coins());
             int each = Math.min(COMMAND_TRANSFERS_MAX, scale.coins() / COINS_A_TRANSFER);
             Load load = new Pipeline(new Pipeline.Shape(EchoLoad.CLIENTS, 2, each), purses.moving(each));
             long[] atRest = new long[SAMPLES];

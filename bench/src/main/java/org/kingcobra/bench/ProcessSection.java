@@ -13,7 +13,7 @@ import org.kingcobra.bench.EchoSection.EchoService;
 import org.kingcobra.bench.kill.NumberedLoad;
 import org.kingcobra.bench.kill.ProcessGroup;
 import org.kingcobra.bench.ledger.Holders;
-import org.kingcobra.bench.ledger.Purses;
+import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Contest.Entrant;
@@ -114,7 +114,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                         TransferSection.UNIT,
                         withoutCpu(Load.lazy(() -> new Pipeline(
                                 coalesced,
-                                new Purses(connect, TransferSection.COINS).moving(coalesced.operations()))))));
+                                new Wallets(connect, TransferSection.COINS).moving(coalesced.operations()))))));
     }
 
     /** The CPU time of this process would leave out the replicas. */
@@ -155,7 +155,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
             stage.report("starting four processes, and minting");
             var unused = group.startAll();
             Pipeline.Shape shape = TransferSection.COALESCED;
-            Pipeline.Target transfers = new Purses(
+            Pipeline.Target transfers = new Wallets(
                             identity -> group.client(identity, UNDER_FAULTS),
                             stage.scale().coins())
                     .moving(shape.operations());

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bench.ledger.Holders;
-import org.kingcobra.bench.ledger.Purses;
+import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Contest.Entrant;
 import org.kingcobra.bench.measure.Load;
@@ -31,7 +31,7 @@ final class TransferSection {
     static List<BenchRow> inMemory(Stage stage) {
         List<BenchRow> rows = new ArrayList<>();
         try (ReplicaGroup group = stage.group(EchoLoad.PIPELINED.clientOptions(), Holders.ledger())) {
-            Purses purses = new Purses(group::client, COINS);
+            Wallets purses = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
                 String name = "transfers-" + shape.operations();
                 byte[] body = new byte[purses.bytesOf(shape.operations())];
@@ -59,7 +59,7 @@ final class TransferSection {
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup group = Replicas.embedded(
                         Stage.REPLICAS, options.withFolder(folder.path(), Durability.DURABLE), Holders.ledger())) {
-            Purses purses = new Purses(group::client, COINS);
+            Wallets purses = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
                 rows.addAll(stage.contest(new Entrant(
                         "ours-durable-" + shape.operations(),

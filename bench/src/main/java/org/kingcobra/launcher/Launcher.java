@@ -8,7 +8,8 @@ import org.kingcobra.tools.Tools;
 
 /** The entry point of the script {@code kingcobra}: all commands of a checkout. */
 public final class Launcher {
-    public static final CommandRunner COMMANDS = Tools.COMMANDS.with(CommandGroup.of("Test and measure", SimCommand.class, BenchCommand.class));
+    public static final CommandRunner COMMANDS =
+            Tools.COMMANDS.with(CommandGroup.of("Test and measure", SimCommand.class, BenchCommand.class));
 
     private Launcher() {}
 

@@ -112,7 +112,7 @@ final class OperationBugs {
                         "a witness stores the latest boot token of a peer, not the first",
                         new Edit(
                                 INTERNAL + "replica.BootPoll",
-                                "return record.getWitnessed(seat).isEmpty()",
-                                "return !record.getWitnessed(seat).equals(token)")));
+                                "return record.getWitnessed(replicaId).isEmpty()",
+                                "return !record.getWitnessed(replicaId).equals(token)")));
     }
 }

@@ -165,7 +165,7 @@ final class OrderingBugs {
                         "stop-said-once",
                         "a STOP that is lost is never sent again",
                         in(
-                                "Fetching",
+                                "Retransmission",
                                 "regencies.ownStop().ifPresent(stop -> state.send(from, new Message.Stop(stop)));",
                                 "")),
                 bug(

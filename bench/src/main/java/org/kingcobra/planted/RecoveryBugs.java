@@ -79,7 +79,7 @@ final class RecoveryBugs {
                         "decision-of-a-peer-believed",
                         "a decision that a peer sends is taken without its certificate being checked",
                         new Edit(
-                                ORDER + "Fetching",
+                                ORDER + "Retransmission",
                                 "state.requireValid(certificate, SignedKind.ACCEPT)",
                                 "certificate.kind() == SignedKind.ACCEPT")),
                 bug(

@@ -48,11 +48,11 @@ final class ServiceBugs {
                 bug(
                         "snapshot-forgets-a-count",
                         "a restored replica counts envelopes from zero",
-                        in("ClientWindows", "opened = Math.max(opened, restored.lastActive());", "")),
+                        in("ClientTable", "opened = Math.max(opened, restored.lastActive());", "")),
                 bug(
                         "forgotten-client-acts-again",
                         "what a client did that lost its place to others can be done once more",
-                        in("ClientWindows", "anybody.raiseFloor(drop(silent));", "drop(silent);")));
+                        in("ClientTable", "anybody.raiseFloor(drop(silent));", "drop(silent);")));
     }
 
     static List<PlantedBug> instancesAndTime() {
@@ -61,7 +61,7 @@ final class ServiceBugs {
                         "forgotten-instance-acts-again",
                         "an instance that lost its place to another of its key can execute its operations again",
                         in(
-                                "ClientWindows",
+                                "ClientTable",
                                 "return drop(Collections.min(windowsOf(key), SILENT_FIRST));",
                                 "return 0 * drop(Collections.min(windowsOf(key), SILENT_FIRST));")),
                 bug(
@@ -159,7 +159,7 @@ final class ServiceBugs {
                         "escrow-goes-to-its-payee-at-the-deadline",
                         "coins that nobody has released go to the payee",
                         new Edit(
-                                "org.kingcobra.mac.EscrowDesk",
+                                "org.kingcobra.mac.EscrowCommands",
                                 "long value = escrows.refund(id, escrow);",
                                 "long value = atDeadline ? escrows.release(id, escrow, new Stamp(0, 0))"
                                         + " : escrows.refund(id, escrow);")),

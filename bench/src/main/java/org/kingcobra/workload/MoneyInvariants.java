@@ -69,7 +69,7 @@ final class MoneyInvariants implements Check {
                 findings.add(new Violation(
                         "I5",
                         event.atMicros(),
-                        standing.seat(),
+                        standing.replicaId(),
                         standing.host().get().sequence(),
                         audit.get(0)));
                 return;
@@ -82,6 +82,6 @@ final class MoneyInvariants implements Check {
     }
 
     private void add(String invariant, Executed event, String what) {
-        findings.add(new Violation(invariant, event.atMicros(), event.seat(), event.sequence(), what));
+        findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

@@ -93,6 +93,6 @@ final class SensorInvariants implements Check {
     }
 
     private void add(String invariant, Executed event, String what) {
-        findings.add(new Violation(invariant, event.atMicros(), event.seat(), event.sequence(), what));
+        findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

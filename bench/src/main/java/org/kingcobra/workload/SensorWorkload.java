@@ -95,7 +95,7 @@ public final class SensorWorkload implements Workload {
 
         @Override
         public Actor actor(int client, RandomStream random) {
-            return new Gauge(client, sensors, size, random, config, client >= honest);
+            return new SensorActor(client, sensors, size, random, config, client >= honest);
         }
 
         @Override

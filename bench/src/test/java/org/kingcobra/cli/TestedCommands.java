@@ -4,7 +4,7 @@ import org.kingcobra.launcher.Launcher;
 
 /** The commands that {@link CommandRun} knows in this module. */
 final class TestedCommands {
-static final CommandRunner ALL = Launcher.COMMANDS;
+    static final CommandRunner ALL = Launcher.COMMANDS;
 
-private TestedCommands() {}
+    private TestedCommands() {}
 }

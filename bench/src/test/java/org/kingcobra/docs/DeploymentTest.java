@@ -28,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -36,12 +35,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.cli.CommandProvider;
+import org.kingcobra.launcher.Launcher;
 import org.kingcobra.server.KingCobra;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** The files in docs/deploy, as far as they can be checked without a cluster. */
 @Tag("full")
@@ -82,8 +80,7 @@ class DeploymentTest {
     }
 
     private static void assertParses(Stream<String> arguments) {
-        CommandLine line = new CommandLine(CommandSpec.create());
-        ServiceLoader.load(CommandProvider.class).forEach(provider -> line.addSubcommand(provider.command()));
+        CommandLine line = Launcher.COMMANDS.parser();
         assertTrue(line.parseArgs(arguments.toArray(String[]::new)).hasSubcommand());
     }
 

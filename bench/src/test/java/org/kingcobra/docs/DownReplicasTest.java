@@ -51,7 +51,7 @@ class DownReplicasTest {
     private static boolean goesOn(int replicas, int down, IntUnaryOperator seats) {
         String crashes = IntStream.range(0, down)
                 .map(seats)
-                .mapToObj(seat -> "crash," + seat + ",1000000")
+                .mapToObj(replicaId -> "crash," + replicaId + ",1000000")
                 .collect(Collectors.joining("+"));
         Scenario scenario = Scenario.parse("v2:" + replicas + SETTINGS + HEAL_MICROS + ":beyond:" + crashes);
         AtomicLong last = new AtomicLong();

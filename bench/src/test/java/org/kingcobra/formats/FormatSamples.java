@@ -12,10 +12,10 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
@@ -52,7 +52,7 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 /** One fixed value of everything that replicas send or store. */
 final class FormatSamples {
     static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     static final Identity CLIENT = Identities.wellKnown("client");
     static final Genesis GENESIS =
@@ -76,8 +76,8 @@ final class FormatSamples {
                 .sign(operation, operation, List.of(new RequestedOperation(service, payload)));
     }
 
-    private static Vote vote(int seat, SignedKind kind, Digest digest) {
-        return MEMBERSHIP.sign(seat, REPLICAS.get(seat), kind, SLOT, digest);
+    private static Vote vote(int replicaId, SignedKind kind, Digest digest) {
+        return MEMBERSHIP.sign(replicaId, REPLICAS.get(replicaId), kind, SLOT, digest);
     }
 
     private static Vote vote(SignedKind kind) {
@@ -86,7 +86,7 @@ final class FormatSamples {
 
     private static Certificate certificate(SignedKind kind) {
         return Certificate.of(IntStream.range(0, REPLICAS.size())
-                .mapToObj(seat -> vote(seat, kind, BATCH.digest()))
+                .mapToObj(replicaId -> vote(replicaId, kind, BATCH.digest()))
                 .toList());
     }
 
@@ -157,10 +157,10 @@ final class FormatSamples {
 
     static ByteString configurations() {
         ConfigurationChain chain = ConfigurationChain.of(GENESIS);
-        Configuration next = chain.newest().with(4, new Configuration.SeatHolder(CLIENT.id(), "host:1", false));
+        Configuration next = chain.newest().with(4, new Configuration.Member(CLIENT.id(), "host:1", false));
         ConfigurationChain.ChainLink link = ConfigurationChain.ChainLink.unsigned(next);
-        for (int seat = 0; seat < REPLICAS.size(); seat++) {
-            link = link.endorsedBy(seat, REPLICAS.get(seat).sign(chain.statement(next)));
+        for (int replicaId = 0; replicaId < REPLICAS.size(); replicaId++) {
+            link = link.endorsedBy(replicaId, REPLICAS.get(replicaId).sign(chain.statement(next)));
         }
         return chain.trusting(List.of(link)).linksAfter(0);
     }
@@ -187,11 +187,11 @@ final class FormatSamples {
     }
 
     /** All standard services, with {@link #CLIENT} in every role. It checks no envelope's signature. */
-    static ReplicaHost host() {
+    static BatchExecutor host() {
         try {
             Map<String, String> settings =
                     StandardServices.settings(Maps.toMap(StandardServices.CLIENTS, name -> CLIENT.id()));
-            return new ReplicaHost(
+            return new BatchExecutor(
                     GENESIS,
                     new EnvelopeCheck(GENESIS.groupId(), (key, digest, signature) -> true),
                     StandardServices.mounts(settings));
@@ -200,12 +200,12 @@ final class FormatSamples {
         }
     }
 
-    static Execution execute(ReplicaHost host, ByteString envelope) {
+    static Execution execute(BatchExecutor host, ByteString envelope) {
         return host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of(envelope.toByteArray())));
     }
 
     static StateImage state() {
-        ReplicaHost host = host();
+        BatchExecutor host = host();
         execute(host, ENVELOPE);
         return host.snapshot().copy();
     }

@@ -34,10 +34,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ReadResults;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.net.Packet;
 import org.kingcobra.bft.internal.net.TlsCredential;
@@ -260,7 +260,7 @@ public enum FuzzTarget {
     }
 
     private static boolean command(int service, ByteString payload) {
-        ReplicaHost host = FormatSamples.host();
+        BatchExecutor host = FormatSamples.host();
         FormatSamples.execute(host, FormatSamples.ENVELOPE);
         Execution execution = FormatSamples.execute(host, FormatSamples.envelope(service, payload, 2));
         var unused = host.read(service, payload);

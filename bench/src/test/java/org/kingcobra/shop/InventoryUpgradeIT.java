@@ -31,10 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
@@ -176,7 +176,7 @@ class InventoryUpgradeIT {
             Request<?> cancel = (Request<?>) make(loader, "shop.Inventory$Cancel", hold.id());
             for (int id = 0; id < REPLICAS; id++) {
                 int replica = id;
-                assertTrue(client.submit(cancel).join().is(HostStatus.UNKNOWN_REQUEST));
+                assertTrue(client.submit(cancel).join().is(CoreStatus.UNKNOWN_REQUEST));
                 buyer.awaitPurchases();
                 group.crash(replica);
                 group.restart(replica, second);

@@ -177,12 +177,12 @@ class DrawnSchedulesTest {
         missing.addAll(EnumSet.allOf(ClientFaultKind.class));
         Observer watcher = new Observer() {
             @Override
-            public void struck(long atMicros, int seat, Occasion when) {
+            public void struck(long atMicros, int replicaId, Occasion when) {
                 missing.remove(when);
             }
 
             @Override
-            public void restarted(long atMicros, int seat, DiskOutcome found) {
+            public void restarted(long atMicros, int replicaId, DiskOutcome found) {
                 missing.remove(found);
             }
 
@@ -259,8 +259,8 @@ class DrawnSchedulesTest {
     /** The first leaders collude; links are calm. */
     private static Scenario collusion(int replicas, int colluders) {
         List<Fault> faults = new ArrayList<>();
-        for (int seat = 0; seat < colluders; seat++) {
-            faults.add(new Fault.Byzantine(seat, TimeSpan.ever(), Behaviour.COLLUSION));
+        for (int replicaId = 0; replicaId < colluders; replicaId++) {
+            faults.add(new Fault.Byzantine(replicaId, TimeSpan.ever(), Behaviour.COLLUSION));
         }
         String calm = "v2:" + replicas + ":0:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.5.20000:2000000:";
         return Scenario.parse(calm + (colluders > new GroupSize(replicas).f() ? "beyond" : "within") + ":none")

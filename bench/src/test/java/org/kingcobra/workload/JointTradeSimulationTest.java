@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -285,7 +285,7 @@ class JointTradeSimulationTest {
         @Override
         public void answered(int service, Ordered command, Reply reply) {
             sequence = command.sequence();
-            if (service != NamedRequest.TAG || reply.is(HostStatus.MALFORMED_COMMAND)) {
+            if (service != NamedRequest.TAG || reply.is(CoreStatus.MALFORMED_COMMAND)) {
                 return;
             }
             NamedRequest.decode(command.payload(), Mint.class)

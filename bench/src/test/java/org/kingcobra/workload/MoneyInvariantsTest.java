@@ -11,9 +11,9 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.MerkleTree;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -64,7 +64,7 @@ class MoneyInvariantsTest {
             assertEquals(expected.orElse(reply), reply);
         }
         Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
-        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
+        invariants.executed(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
     }
 
     private static RequestedOperation spend(int serial, int hop, ClientId receiver) {
@@ -78,7 +78,7 @@ class MoneyInvariantsTest {
 
     private List<String> found() {
         invariants.ended(new Ending(
-                99, List.of(new Standing(2, Optional.of(harness.unwrap(ReplicaHost.class)), true)), List.of()));
+                99, List.of(new Standing(2, Optional.of(harness.unwrap(BatchExecutor.class)), true)), List.of()));
         return findings.list().stream().map(violation -> violation.invariant()).toList();
     }
 

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.Execution.Answer;
 import org.kingcobra.bft.internal.execution.MerkleTree;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.model.ClientId;
@@ -52,7 +52,7 @@ class SensorWorkloadTest {
         List<Answer> leaves =
                 harness.events().stream().map(SensorWorkloadTest::leaf).toList();
         Execution execution = new Execution(1, harness.chainHead(), leaves, new MerkleTree(List.of()));
-        invariants.executed(new Executed(0, 2, List.of(), execution, harness.unwrap(ReplicaHost.class)));
+        invariants.executed(new Executed(0, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
         return findings.list();
     }
 

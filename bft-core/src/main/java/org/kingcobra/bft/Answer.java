@@ -20,7 +20,7 @@ public record Answer<T>(Status status, Optional<T> value, String explanation) {
     }
 
     public static <T> Answer<T> done(T value) {
-        return new Answer<>(HostStatus.DONE, Optional.of(value), "");
+        return new Answer<>(CoreStatus.DONE, Optional.of(value), "");
     }
 
     public static <T> Answer<T> refused(Status status, String explanation) {

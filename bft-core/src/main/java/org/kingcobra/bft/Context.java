@@ -42,10 +42,10 @@ public interface Context {
      * With {@link NamedRequest#TAG} it reaches any typed service. If the reply is not effective, or the service throws, its
      * changes and events are undone.
      *
-     * @return {@link HostStatus#UNKNOWN_SERVICE} or {@link HostStatus#UNKNOWN_REQUEST} if there is no such service
+     * @return {@link CoreStatus#UNKNOWN_SERVICE} or {@link CoreStatus#UNKNOWN_REQUEST} if there is no such service
      */
     default Reply forward(int service, ByteString payload) {
-        return Reply.refused(HostStatus.UNKNOWN_SERVICE);
+        return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
     }
 
     /** As {@link #forward} for a {@link NamedRequest} that the service makes itself, so it is the {@link #caller} there. */
@@ -76,7 +76,7 @@ public interface Context {
 
     /**
      * For {@link Service#onTime}: runs a step that stands or falls by itself, with the work that one client may ask of a batch.
-     * An exception, too much work or a listener's refusal is logged, and becomes the reply {@link HostStatus#SERVICE_FAILED}.
+     * An exception, too much work or a listener's refusal is logged, and becomes the reply {@link CoreStatus#SERVICE_FAILED}.
      *
      * @param cause the step and its calls run as this command
      * @param description names the step in the log

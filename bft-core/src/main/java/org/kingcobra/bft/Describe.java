@@ -9,7 +9,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 /**
  * The query by which a group describes its typed services, each at its version in force. {@link #ask} sends it.
  *
- * <p>Replicas answer it only as an unordered read, and refuse an ordered one as {@link HostStatus#UNKNOWN_REQUEST}. The
+ * <p>Replicas answer it only as an unordered read, and refuse an ordered one as {@link CoreStatus#UNKNOWN_REQUEST}. The
  * names of fields are no part of the state, so a release that renames one cannot make a replica diverge.
  *
  * @param page from 0
@@ -42,7 +42,7 @@ public record Describe(int page) implements Query<Describe.Page> {
         while (failures < TRIES) {
             Answer<Page> answer =
                     client.submit(new Describe(bytes.size() / PAGE_BYTES)).join();
-            if (answer.is(HostStatus.UNKNOWN_REQUEST)) {
+            if (answer.is(CoreStatus.UNKNOWN_REQUEST)) {
                 failures++;
                 continue;
             }

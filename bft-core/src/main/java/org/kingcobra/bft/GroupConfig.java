@@ -232,8 +232,8 @@ public record GroupConfig(
         return withAddresses(changed);
     }
 
-    public GroupConfig withAddresses(Map<Integer, Address> bySeat) {
-        return new GroupConfig(genesis, chain, rules, new TreeMap<>(bySeat), clients, services, keyFolder, history);
+    public GroupConfig withAddresses(Map<Integer, Address> byReplica) {
+        return new GroupConfig(genesis, chain, rules, new TreeMap<>(byReplica), clients, services, keyFolder, history);
     }
 
     public GroupConfig withChain(ConfigurationChain known) {

@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.GroupSize;
  *
  * @param replicas one entry for each seat, in ascending order
  */
-public record GroupStatus(List<SeatStatus> replicas) {
+public record GroupStatus(List<MemberStatus> replicas) {
 
     /**
      * One seat.
@@ -27,7 +27,7 @@ public record GroupStatus(List<SeatStatus> replicas) {
      * @param report empty if it is down
      * @param problem why it is down; otherwise empty
      */
-    public record SeatStatus(
+    public record MemberStatus(
             int id,
             ClientId key,
             String address,
@@ -83,7 +83,7 @@ public record GroupStatus(List<SeatStatus> replicas) {
 
     /** The history that a quorum is in, if there is one. {@link GroupConfig#withHistory} makes it the only one. */
     public Optional<Digest> history() {
-        List<Digest> named = voters().flatMap(seat -> seat.report().flatMap(SelfReport::history).stream())
+        List<Digest> named = voters().flatMap(replicaId -> replicaId.report().flatMap(SelfReport::history).stream())
                 .toList();
         return named.stream()
                 .filter(history -> Collections.frequency(named, history) >= size().quorum())
@@ -92,20 +92,21 @@ public record GroupStatus(List<SeatStatus> replicas) {
 
     /** The leader that a quorum follows, if there is one. */
     public OptionalInt leader() {
-        List<Integer> followed = voters().flatMap(seat -> seat.report().stream())
+        List<Integer> followed = voters().flatMap(replicaId -> replicaId.report().stream())
                 .map(SelfReport::leader)
                 .toList();
-        return voters().mapToInt(SeatStatus::id)
+        return voters().mapToInt(MemberStatus::id)
                 .filter(id -> Collections.frequency(followed, id) >= size().quorum())
                 .findFirst();
     }
 
     /** How many more replicas may fail: f, less the voters that are not ready. If it is negative, the group may stall. */
     public int faultsStillTolerated() {
-        return size().f() - (int) voters().filter(seat -> !seat.isReady()).count();
+        return size().f()
+                - (int) voters().filter(replicaId -> !replicaId.isReady()).count();
     }
 
-    private Stream<SeatStatus> voters() {
-        return replicas.stream().filter(SeatStatus::votes);
+    private Stream<MemberStatus> voters() {
+        return replicas.stream().filter(MemberStatus::votes);
     }
 }

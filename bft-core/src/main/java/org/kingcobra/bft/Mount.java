@@ -104,7 +104,7 @@ public record Mount(
             Reply reply = machine().apply(command);
             boolean isTold = !reply.effective() || reply.result().size() <= Limits.RESULT_BYTES_MAX;
             // what a state machine has done stands, whether or not its answer can be told
-            return isTold ? reply : Reply.ended(HostStatus.RESULT_TOO_LARGE, ByteString.EMPTY);
+            return isTold ? reply : Reply.ended(CoreStatus.RESULT_TOO_LARGE, ByteString.EMPTY);
         }
 
         @Override

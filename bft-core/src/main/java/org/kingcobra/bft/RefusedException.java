@@ -57,7 +57,7 @@ public final class RefusedException extends RuntimeException {
 
     /** The refusal as it travels. */
     public Reply reply() {
-        boolean isNamed = status.code() == HostStatus.REFUSED.code();
+        boolean isNamed = status.code() == CoreStatus.REFUSED.code();
         return new Reply(
                 false, status.code(), ByteString.copyFromUtf8(isNamed ? requireNonNull(getMessage()) : explanation));
     }

@@ -87,7 +87,7 @@ public interface ReplicaGroup extends AutoCloseable {
      *
      * @throws IllegalArgumentException if the key does not have the seat, was started before, or a lower seat never was
      */
-    void start(int seat, Identity identity);
+    void start(int replicaId, Identity identity);
 
     /** Stops clients, replicas and the engine; returns when no thread, port or timer is left. Idempotent. */
     @Override

@@ -22,7 +22,7 @@ public record Reply(boolean effective, int status, ByteString result) {
     }
 
     public static Reply done(ByteString result) {
-        return new Reply(true, HostStatus.DONE.code(), result);
+        return new Reply(true, CoreStatus.DONE.code(), result);
     }
 
     public static Reply done(String result) {
@@ -47,7 +47,7 @@ public record Reply(boolean effective, int status, ByteString result) {
     /** A client would take a lower code for one of the host's, and 0 for success. */
     private static int codeOf(Status status) {
         checkArgument(
-                status.code() >= Status.FIRST_SERVICE_CODE || status instanceof HostStatus,
+                status.code() >= Status.FIRST_SERVICE_CODE || status instanceof CoreStatus,
                 "expected a code of at least %s for the status %s, got %s",
                 Status.FIRST_SERVICE_CODE,
                 status.name(),
@@ -57,7 +57,7 @@ public record Reply(boolean effective, int status, ByteString result) {
 
     /** Refuses bytes that do not decode; {@code expected} says what would have. */
     public static Reply malformed(String expected) {
-        return refused(HostStatus.MALFORMED_COMMAND, expected);
+        return refused(CoreStatus.MALFORMED_COMMAND, expected);
     }
 
     /** Whether the reply has this status, or this reason of a typed service. */
@@ -68,7 +68,7 @@ public record Reply(boolean effective, int status, ByteString result) {
     }
 
     public boolean isDone() {
-        return is(HostStatus.DONE);
+        return is(CoreStatus.DONE);
     }
 
     public String text() {

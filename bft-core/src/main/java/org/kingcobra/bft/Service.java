@@ -16,7 +16,7 @@ public interface Service {
      * undone. It knows neither the client nor the time. By default a service refuses reads.
      */
     default Reply read(ByteString query) {
-        return Reply.refused(HostStatus.NOT_READABLE);
+        return Reply.refused(CoreStatus.NOT_READABLE);
     }
 
     /** Executes one command. It must answer every payload, and not throw. */

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
  * {@link Ordered#agreedTimeMicros()}. One thread calls at a time.
  *
  * <p>A refusal must leave the state as it was. An exception is a bug. Every replica logs it and goes on. The reply is
- * {@link HostStatus#SERVICE_FAILED} with the name of the exception's class, or {@code java.lang.Error} for every error. Changes that the
+ * {@link CoreStatus#SERVICE_FAILED} with the name of the exception's class, or {@code java.lang.Error} for every error. Changes that the
  * state machine had made before the exception stand. To have changes taken back, or to compose with other services, implement
  * {@link Service}.
  *
@@ -21,7 +21,7 @@ public interface StateMachine {
 
     /** Answers {@link Client#read} from the current state. It must change nothing, or replicas diverge. */
     default Reply read(ByteString query) {
-        return Reply.refused(HostStatus.NOT_READABLE);
+        return Reply.refused(CoreStatus.NOT_READABLE);
     }
 
     /**

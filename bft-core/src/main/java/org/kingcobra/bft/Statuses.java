@@ -31,7 +31,7 @@ public final class Statuses {
     private record Named(String name) implements Status {
         @Override
         public int code() {
-            return HostStatus.REFUSED.code();
+            return CoreStatus.REFUSED.code();
         }
 
         @Override
@@ -44,7 +44,7 @@ public final class Statuses {
     private static final Map<Integer, Status> BY_CODE = new TreeMap<>();
 
     static {
-        Arrays.stream(HostStatus.values()).forEach(status -> BY_CODE.put(status.code(), status));
+        Arrays.stream(CoreStatus.values()).forEach(status -> BY_CODE.put(status.code(), status));
         ServiceLoader.load(Catalogue.class, Statuses.class.getClassLoader())
                 .forEach(catalogue ->
                         catalogue.statuses().forEach(status -> BY_CODE.putIfAbsent(status.code(), status)));
@@ -54,7 +54,7 @@ public final class Statuses {
 
     /** The status of a reply, whichever service gave it; one without a name of its own where none is known. */
     public static Status of(Reply reply) {
-        if (reply.status() == HostStatus.REFUSED.code()) {
+        if (reply.status() == CoreStatus.REFUSED.code()) {
             return new Named(
                     Splitter.on(SEPARATOR).split(reply.text()).iterator().next());
         }
@@ -67,9 +67,9 @@ public final class Statuses {
         if (!(reason instanceof Status coded)) {
             return new Named(reason.name());
         }
-        checkArgument(coded.code() != HostStatus.DONE.code(), "expected a reason to refuse, got %s", reason);
+        checkArgument(coded.code() != CoreStatus.DONE.code(), "expected a reason to refuse, got %s", reason);
         checkArgument(
-                coded.code() >= Status.FIRST_SERVICE_CODE || coded instanceof HostStatus,
+                coded.code() >= Status.FIRST_SERVICE_CODE || coded instanceof CoreStatus,
                 "expected a code of at least %s for %s, or an enum that does not implement Status",
                 Status.FIRST_SERVICE_CODE,
                 reason);
@@ -85,7 +85,7 @@ public final class Statuses {
     /** The text of a reply without the name of its status. */
     static String explanationOf(Reply reply) {
         String text = reply.text();
-        if (reply.status() != HostStatus.REFUSED.code()) {
+        if (reply.status() != CoreStatus.REFUSED.code()) {
             return text;
         }
         int separator = text.indexOf(SEPARATOR);

@@ -37,7 +37,7 @@ class ReplyTest {
     @Test
     void whatWasNotDoneIsThrownWithItsStatusAndWhatTheServiceSays() {
         assertSame(Reply.DONE, Reply.DONE.orThrow());
-        Reply failed = Reply.refused(HostStatus.SERVICE_FAILED, "java.lang.NullPointerException");
+        Reply failed = Reply.refused(CoreStatus.SERVICE_FAILED, "java.lang.NullPointerException");
         CommandFailedException thrown = assertThrows(CommandFailedException.class, failed::orThrow);
         assertEquals("SERVICE_FAILED, without effect: java.lang.NullPointerException", thrown.getMessage());
         assertEquals(failed, thrown.reply());

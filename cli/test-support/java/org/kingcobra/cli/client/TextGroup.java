@@ -40,7 +40,7 @@ final class TextGroup implements AutoCloseable {
 
     TextGroup() throws UsageException {
         List<Identity> replicas = IntStream.range(0, 4)
-                .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+                .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
                 .toList();
         Genesis genesis = new Genesis(
                 Digest.ZERO.bytes(), replicas.stream().map(Identity::id).toList());

@@ -74,7 +74,7 @@ final class ChangeMaker {
     }
 
     private void addMovable(List<List<Integer>> movable, int holder, int from, int to, boolean toNewcomer) {
-        state.work.spend((to - from) / QueryDesk.PASSED_PER_STEP + movable.size());
+        state.work.spend((to - from) / QueryHandler.PASSED_PER_STEP + movable.size());
         for (int coin = state.coins.find(holder, from, to); coin < to; coin = state.coins.find(holder, coin + 1, to)) {
             state.work.spend(HELD_COIN_STEPS);
             List<Integer> equals = movable.get(state.coins.denomination(coin));

@@ -1,7 +1,7 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -22,7 +22,7 @@ final class Encodings {
 
     /** A value in a request. The refusal leaves the reason out, because that may be a library's text. */
     static <T> T orRefuse(Decoded<T> decoded, String expected) {
-        return decoded.toOptional().orElseThrow(() -> new RefusedException(HostStatus.MALFORMED_COMMAND, expected));
+        return decoded.toOptional().orElseThrow(() -> new RefusedException(CoreStatus.MALFORMED_COMMAND, expected));
     }
 
     /** A value on which f+1 replicas agree. */

@@ -82,7 +82,7 @@ final class Escrows {
                 coin = state.coins.find(escrow.payer(), coin + 1, paidEnd)) {
             if (coin == paidEnd) {
                 paidEnd = Math.min(end, coin + COINS_PER_CHARGE);
-                state.work.spend((paidEnd - coin) / QueryDesk.PASSED_PER_STEP);
+                state.work.spend((paidEnd - coin) / QueryHandler.PASSED_PER_STEP);
             }
             if (state.coins.holder(coin) == escrow.payer() && state.coins.isFree(coin)) {
                 state.coins.escrow(coin);

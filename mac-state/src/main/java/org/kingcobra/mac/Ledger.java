@@ -59,11 +59,11 @@ public final class Ledger implements Service, StakeRegistry {
     private final StateRootProofs rootProofs;
     private final SpendColumns columns = new SpendColumns();
     private final Transfers transfers;
-    private final EscrowDesk escrowDesk;
+    private final EscrowCommands escrowDesk;
     private final Escrows escrows;
-    private final TransactionDesk transactionDesk;
+    private final TransactionCommands transactionDesk;
     private final Reaper reaper;
-    private final QueryDesk queries;
+    private final QueryHandler queries;
 
     public Ledger(LedgerConfiguration configuration, Definition service) {
         this(configuration, service, TransferRule::new);
@@ -78,12 +78,12 @@ public final class Ledger implements Service, StakeRegistry {
         TransferRule rule = rules.create(state);
         transfers = new Transfers(state, rule, columns);
         escrows = new Escrows(state, service);
-        escrowDesk = new EscrowDesk(state, rule, escrows);
+        escrowDesk = new EscrowCommands(state, rule, escrows);
         ReceiptBook receipts = new ReceiptBook(state, escrows, service);
-        transactionDesk = new TransactionDesk(state, rule, receipts, service);
+        transactionDesk = new TransactionCommands(state, rule, receipts, service);
         reaper = new Reaper(state, rule, space);
         ChangeMaker change = new ChangeMaker(state, reaper);
-        queries = new QueryDesk(state, escrows, rootProofs);
+        queries = new QueryHandler(state, escrows, rootProofs);
         ServicePayments payments = new ServicePayments(state, escrowDesk, change, reaper);
 
         service.command(Mint.class, balancing(new Minting(state)::mint));
@@ -98,7 +98,7 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(Money.Burn.class, balancing(payments::burn));
         service.command(Money.Hold.class, balancing(payments::hold));
         service.command(Money.HoldCoins.class, balancing(payments::hold));
-        service.command(Redeem.class, balancing(new SlipDesk(state, rule, escrows, Ed25519.fastest())::redeem));
+        service.command(Redeem.class, balancing(new SlipCommands(state, rule, escrows, Ed25519.fastest())::redeem));
         service.command(Commit.class, balancing(transactionDesk::commit));
         service.command(ProveTrail.class, queries::proveTrail);
 

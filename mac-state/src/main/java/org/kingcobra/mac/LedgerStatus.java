@@ -1,7 +1,7 @@
 package org.kingcobra.mac;
 
 import java.util.List;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
@@ -12,7 +12,7 @@ import org.kingcobra.bft.Statuses;
  * Codes of single transfers fit one byte on the wire.
  */
 public enum LedgerStatus implements Status {
-    DONE(HostStatus.DONE.code()),
+    DONE(CoreStatus.DONE.code()),
 
     // any command on coins, for each coin in the order in which they are named
     /** No coin has this serial number. */

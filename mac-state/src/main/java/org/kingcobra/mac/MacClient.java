@@ -39,17 +39,17 @@ import org.kingcobra.mac.wire.TransferReply;
 
 /**
  * One identity's access to a group's ledger. Futures complete as those of {@link Client} do; a refusal is an {@link Answer} too,
- * and questions are reads. All that pay through one {@link Client} share its {@link Purse}. Nothing that an honest program does with its
+ * and questions are reads. All that pay through one {@link Client} share its {@link Wallet}. Nothing that an honest program does with its
  * coins through this class can be taken for a crime: not two devices, not a crash at any moment. A method that throws has sent nothing and
  * never will; {@link #coins} then has new handles of its coins. Safe to use from any thread.
  */
 public final class MacClient {
     private final Client client;
-    private final Purse purse;
+    private final Wallet purse;
 
     public MacClient(Client client) {
         this.client = client;
-        this.purse = Purse.of(client);
+        this.purse = Wallet.of(client);
     }
 
     public ClientId id() {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.ledger.Hop;
@@ -29,7 +29,7 @@ final class Redemption {
     }
 
     private CompletableFuture<Answer<Redeemed>> nextCoin(Answer<Redeemed> last, Iterator<Spend> rest) {
-        return last.is(HostStatus.TOO_MUCH_WORK) && rest.hasNext()
+        return last.is(CoreStatus.TOO_MUCH_WORK) && rest.hasNext()
                 ? follow(rest.next(), 0, last).thenCompose(reply -> nextCoin(reply, rest))
                 : CompletableFuture.completedFuture(last);
     }

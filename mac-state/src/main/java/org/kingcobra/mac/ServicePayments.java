@@ -14,11 +14,11 @@ import org.kingcobra.mac.ledger.HopKind;
 /** Handles the payments and holds of {@link Money}. */
 final class ServicePayments {
     private final LedgerState state;
-    private final EscrowDesk escrowDesk;
+    private final EscrowCommands escrowDesk;
     private final ChangeMaker selection;
     private final Reaper reaper;
 
-    ServicePayments(LedgerState state, EscrowDesk escrowDesk, ChangeMaker selection, Reaper reaper) {
+    ServicePayments(LedgerState state, EscrowCommands escrowDesk, ChangeMaker selection, Reaper reaper) {
         this.reaper = reaper;
         this.state = state;
         this.escrowDesk = escrowDesk;
@@ -39,7 +39,7 @@ final class ServicePayments {
 
     long pay(Money.PayCoins pay, Invocation call) {
         requireService(call);
-        List<Long> coins = EscrowDesk.serials(pay.coins());
+        List<Long> coins = EscrowCommands.serials(pay.coins());
         escrowDesk
                 .pay(payer(call), pay.payee(), coins, call.ordered(), HopKind.PAID)
                 .orRefuse();
@@ -73,7 +73,7 @@ final class ServicePayments {
 
     Money.Held hold(Money.HoldCoins hold, Invocation call) {
         requireService(call);
-        return hold(hold.payee(), EscrowDesk.serials(hold.coins()), hold.timeout(), call);
+        return hold(hold.payee(), EscrowCommands.serials(hold.coins()), hold.timeout(), call);
     }
 
     private Money.Held hold(ClientId payee, List<Long> coins, Duration timeout, Invocation call) {
@@ -85,7 +85,7 @@ final class ServicePayments {
         return new Money.Held(id, state.value(coins));
     }
 
-    /** A client's own payments name coin and hop, so its {@link Purse} can repeat them, and they make no change. */
+    /** A client's own payments name coin and hop, so its {@link Wallet} can repeat them, and they make no change. */
     private static void requireService(Invocation call) {
         RefusedException.unless(
                 call.caller().isPresent(),

@@ -75,13 +75,13 @@ class ArchivedLedgerIT {
 
     /** A replica executes only while it has all its files. */
     private static void orderUntilAllExecute(ReplicaGroup group, Client client) {
-        for (int seat = 0; seat < 4; seat++) {
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
             long newest = IntStream.range(0, 4)
                     .mapToLong(other -> group.status(other).sequence())
                     .max()
                     .orElseThrow();
-            while (group.status(seat).sequence() <= newest) {
-                assertTrue(group.status(seat).running(), "replica " + seat + " has stopped");
+            while (group.status(replicaId).sequence() <= newest) {
+                assertTrue(group.status(replicaId).running(), "replica " + replicaId + " has stopped");
                 order(client, new TotalSupply());
             }
         }
@@ -106,7 +106,7 @@ class ArchivedLedgerIT {
             orderUntil(
                     client,
                     () -> IntStream.range(0, 4)
-                            .allMatch(seat -> group.status(seat).sequence() > 60));
+                            .allMatch(replicaId -> group.status(replicaId).sequence() > 60));
         }
         List<Path> files = archive();
         assertEquals(4, files.size());

@@ -14,7 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Identity;
@@ -130,7 +130,7 @@ class BudgetTest {
         }
         List<Reply> replies = large.harness.executeTogether(ALICE, NamedRequest.TAG, operations);
         assertTrue(replies.get(0).isDone());
-        assertTrue(replies.get(replies.size() - 1).is(HostStatus.AHEAD));
+        assertTrue(replies.get(replies.size() - 1).is(CoreStatus.AHEAD));
     }
 
     @Test
@@ -167,7 +167,7 @@ class BudgetTest {
         List<ByteString> questions = Collections.nCopies(100, NamedRequest.payloadOf(question));
         List<Reply> replies = cast.harness.executeTogether(CAROL, NamedRequest.TAG, questions);
         assertTrue(replies.get(0).isDone());
-        assertTrue(replies.get(99).is(HostStatus.AHEAD));
+        assertTrue(replies.get(99).is(CoreStatus.AHEAD));
         cast.done(BOB, question);
     }
 }

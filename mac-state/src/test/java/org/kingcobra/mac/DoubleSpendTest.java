@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -87,7 +87,7 @@ class DoubleSpendTest {
 
     @Test
     void norDoesBuryingItsHopsInTheArchive() {
-        PaymentSlip slip = Evidence.slip(ALICE, EscrowDesk.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
+        PaymentSlip slip = Evidence.slip(ALICE, EscrowCommands.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, BOB));
         for (int period = 0; period < 17; period++) {
             cast.harness.advanceTo((period + 1) * Cast.CONFIGURATION.budget().periodMicros());
@@ -97,7 +97,7 @@ class DoubleSpendTest {
             cast.done(BOB, LedgerCommands.transfer(renewals));
         }
         cast.done(Cast.MINT, new Mint(1, 1 << 18, BOB.id()));
-        assertTrue(cast.does(CAROL, new Redeem(slip)).is(HostStatus.TOO_MUCH_WORK));
+        assertTrue(cast.does(CAROL, new Redeem(slip)).is(CoreStatus.TOO_MUCH_WORK));
 
         Redeemed redeemed = client(CAROL).redeem(slip).join().orThrow();
 
@@ -219,10 +219,10 @@ class DoubleSpendTest {
         MacClient alice = client(ALICE);
         assertEquals(
                 LedgerStatus.DEADLINE_TOO_FAR,
-                alice.setAside(alice.coins().join().orThrow(), EscrowDesk.SLIP_MICROS_MAX + 1)
+                alice.setAside(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX + 1)
                         .join()
                         .status());
-        assertTrue(alice.setAside(alice.coins().join().orThrow(), EscrowDesk.SLIP_MICROS_MAX)
+        assertTrue(alice.setAside(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX)
                 .join()
                 .isDone());
     }

@@ -80,7 +80,7 @@ class EscrowTest {
 
     @Test
     void aDeadlineRefundsABoundedNumberAtATimeAndTheLateOnesCannotBeReleased() {
-        int escrows = EscrowDesk.REFUNDS_PER_TICK_MAX + 1;
+        int escrows = EscrowCommands.REFUNDS_PER_TICK_MAX + 1;
         cast.done(Cast.MINT, new Mint(1, escrows, CAROL.id()));
         for (int i = 0; i < escrows; i++) {
             cast.done(CAROL, new OpenEscrow(List.of(spend(4 + i, 0, BOB)), DEADLINE_MICROS));

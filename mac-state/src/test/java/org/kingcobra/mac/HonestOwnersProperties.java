@@ -154,7 +154,7 @@ class HonestOwnersProperties {
 
             private MacClient start() {
                 Line line = new Line(OWNER);
-                Purse.open(line, disk);
+                Wallet.open(line, disk);
                 return new MacClient(line);
             }
 

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
@@ -31,10 +31,10 @@ class HopReaderTest {
         pure.execute(Cast.MINT.id(), new Mint(100, 1, alice));
         pure.executeAsService(alice, new Money.Pay(bob, 23)).orThrow();
         Map<ClientId, Long> netReceived = new HashMap<>();
-new HopReader(pure::read).forEachRemaining(move -> {
-netReceived.merge(move.payer(), -move.value(), Long::sum);
-netReceived.merge(move.payee(), move.value(), Long::sum);
-});
+        new HopReader(pure::read).forEachRemaining(move -> {
+            netReceived.merge(move.payer(), -move.value(), Long::sum);
+            netReceived.merge(move.payee(), move.value(), Long::sum);
+        });
         assertEquals(
                 List.of(-100L, 77L, 23L),
                 Stream.of(Cast.MINT.id(), alice, bob).map(netReceived::get).toList());
@@ -46,7 +46,7 @@ netReceived.merge(move.payee(), move.value(), Long::sum);
         pure.execute(alice, LedgerCommands.transfer(List.of(Cast.spend(7, 0, Cast.BOB))));
         AtomicInteger reads = new AtomicInteger();
         HopReader reader = new HopReader(
-                query -> reads.incrementAndGet() == 3 ? Reply.refused(HostStatus.TOO_MUCH_WORK) : pure.read(query));
+                query -> reads.incrementAndGet() == 3 ? Reply.refused(CoreStatus.TOO_MUCH_WORK) : pure.read(query));
         pure.execute(Cast.MINT.id(), new Mint(1, 1, bob));
         assertThrows(IllegalStateException.class, () -> reader.forEachRemaining(move -> {}));
         assertEquals(
@@ -65,9 +65,9 @@ netReceived.merge(move.payee(), move.value(), Long::sum);
         assertFalse(cast.does(Cast.BOB, new HopsAfter(9_003, 1)).isDone());
         assertFalse(cast.does(Cast.BOB, new HopsAfter(Long.MAX_VALUE, 2)).isDone());
         assertTrue(cast.harness
-                .unwrap(ReplicaHost.class)
+                .unwrap(BatchExecutor.class)
                 .read(NamedRequest.TAG, NamedRequest.payloadOf(new HopsAfter(8_003, 1_000)))
                 .isDone());
-        assertTrue(cast.harness.unwrap(ReplicaHost.class).readSteps() > 90_000);
+        assertTrue(cast.harness.unwrap(BatchExecutor.class).readSteps() > 90_000);
     }
 }

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
@@ -245,7 +245,7 @@ class JointTransactionTest {
                 NamedRequest.TAG,
                 Collections.nCopies(200, NamedRequest.payloadOf(new Commit(terms(ALICE_PAYS, BOB_PAYS)))));
         assertTrue(replies.get(0).is(LedgerStatus.SIGNATURE_MISSING));
-        assertTrue(replies.get(128).is(HostStatus.AHEAD));
+        assertTrue(replies.get(128).is(CoreStatus.AHEAD));
     }
 
     @Test

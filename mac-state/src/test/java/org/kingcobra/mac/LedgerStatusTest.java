@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 
 class LedgerStatusTest {
     @Test
     void aRefusalThatIsNotTheLedgersOwnIsAStatusAndNoException() {
-        assertEquals(LedgerStatus.REFUSED_ELSEWHERE, LedgerStatus.of(Reply.refused(HostStatus.SERVICE_FAILED)));
+        assertEquals(LedgerStatus.REFUSED_ELSEWHERE, LedgerStatus.of(Reply.refused(CoreStatus.SERVICE_FAILED)));
         assertEquals(LedgerStatus.NOT_THE_OWNER, LedgerStatus.of(Reply.refused(LedgerStatus.NOT_THE_OWNER)));
     }
 

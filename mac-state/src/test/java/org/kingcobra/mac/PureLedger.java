@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Dispatcher;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
@@ -99,7 +99,7 @@ final class PureLedger {
                     : NamedRequest.decode(command.payload())
                             .filter(request -> dispatcher.handles(request.name()))
                             .map(request -> dispatcher.call(request, command, alone))
-                            .orElse(Reply.refused(HostStatus.UNKNOWN_REQUEST));
+                            .orElse(Reply.refused(CoreStatus.UNKNOWN_REQUEST));
         } catch (RefusedException e) {
             return e.reply();
         }

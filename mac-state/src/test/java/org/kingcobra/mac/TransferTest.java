@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Reply.CommandFailedException;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
@@ -195,7 +195,7 @@ class TransferTest {
                 .addReceivers(1)
                 .build();
         Reply reply = cast.does(ALICE, command(columns));
-        assertTrue(reply.is(HostStatus.MALFORMED_COMMAND), reply::text);
+        assertTrue(reply.is(CoreStatus.MALFORMED_COMMAND), reply::text);
         assertEquals("expected a command of the ledger: expected as many hops as coins", reply.text());
     }
 
@@ -231,7 +231,7 @@ class TransferTest {
         cast.refused(LedgerStatus.HOP_TOO_LONG_AGO, BOB, LedgerCommands.transfer(List.of(spend(1, 0, CAROL))));
         cast.refused(LedgerStatus.NOT_THE_OWNER, BOB, LedgerCommands.transfer(List.of(spend(1, 1, CAROL))));
         Reply many = cast.does(BOB, LedgerCommands.transferBatch(Collections.nCopies(1_000, spend(1, 1, CAROL))));
-        assertTrue(many.is(HostStatus.TOO_MUCH_WORK), many::toString);
+        assertTrue(many.is(CoreStatus.TOO_MUCH_WORK), many::toString);
     }
 
     private void refused(LedgerStatus status, Spend... spends) {

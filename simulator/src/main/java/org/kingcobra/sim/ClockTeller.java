@@ -17,7 +17,7 @@ final class ClockTeller {
     private static final int IDLE_PERIODS = 10;
 
     private final SimGroup group;
-    private final int seat;
+    private final int replicaId;
     private final SimClock clock;
 
     private long lastOperation;
@@ -25,14 +25,14 @@ final class ClockTeller {
     private boolean hasWorked;
     private int idlePeriods;
 
-    ClockTeller(SimGroup group, int seat) {
+    ClockTeller(SimGroup group, int replicaId) {
         this.group = group;
-        this.seat = seat;
-        this.clock = group.clock(seat);
+        this.replicaId = replicaId;
+        this.clock = group.clock(replicaId);
     }
 
     private Identity identity() {
-        return group.parties().replica(seat);
+        return group.parties().replica(replicaId);
     }
 
     boolean isOn() {
@@ -66,9 +66,9 @@ final class ClockTeller {
         ByteString command = HostCommands.clockReading(reading);
         ByteString envelope = new EnvelopeSigner(group.parties().groupId(), identity())
                 .sign(lastOperation, lastOperation, List.of(new RequestedOperation(HostCommands.TAG, command)));
-        group.tell(watcher -> watcher.toldClock(group.nowMicros(), seat, reading));
-        group.broadcast(seat, new SimMessage.Request(envelope));
-        group.tell(watcher -> watcher.arrived(seat, envelope));
+        group.tell(watcher -> watcher.toldClock(group.nowMicros(), replicaId, reading));
+        group.broadcast(replicaId, new SimMessage.Request(envelope));
+        group.tell(watcher -> watcher.arrived(replicaId, envelope));
         node.submit(envelope, clock.nowMicros());
     }
 }

@@ -21,18 +21,18 @@ import org.kingcobra.sim.kernel.SimNetwork.LinkPolicy;
 
 /** Does to a group what a plan says, until it is told to heal it. */
 final class FaultInjector {
-    private record Ailment(String what, int seat) implements Comparable<Ailment> {
+    private record Ailment(String what, int replicaId) implements Comparable<Ailment> {
         @Override
         public int compareTo(Ailment other) {
             return Comparator.comparing(Ailment::what)
-                    .thenComparing(Ailment::seat)
+                    .thenComparing(Ailment::replicaId)
                     .compare(this, other);
         }
     }
 
     private final SimGroup group;
     private final boolean beyondBudget;
-    private final ByzantineSeats byzantine;
+    private final ByzantineReplicas byzantine;
     private final List<Fault.Partition> partitions = new ArrayList<>();
     private final List<Fault.OneWay> oneWays = new ArrayList<>();
     private final List<LinkPolicy> policies = new ArrayList<>();
@@ -47,7 +47,7 @@ final class FaultInjector {
     FaultInjector(SimGroup group, boolean beyondBudget) {
         this.group = group;
         this.beyondBudget = beyondBudget;
-        this.byzantine = new ByzantineSeats(group);
+        this.byzantine = new ByzantineReplicas(group);
         this.hints = new ShellHints(group);
     }
 
@@ -64,8 +64,8 @@ final class FaultInjector {
         }
     }
 
-    private void spring(int seat, Occasion when) {
-        if (ambushes.remove(seat, when) && crash(seat, when)) {
+    private void spring(int replicaId, Occasion when) {
+        if (ambushes.remove(replicaId, when) && crash(replicaId, when)) {
             count(FaultKind.CRASH);
         }
     }
@@ -81,13 +81,13 @@ final class FaultInjector {
         applyPolicies();
         clogs.forEach(this::unclog);
         clogs.clear();
-        for (int seat = 0; seat < group.seats(); seat++) {
-            group.disk(seat).setFull(false);
-            group.disk(seat).setFailing(false);
-            group.disk(seat).setSlow(false);
-            group.clock(seat).skew(0, 0);
-            group.clock(seat).resume();
-            group.restart(seat, DiskOutcome.SYNCED_PREFIX);
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            group.disk(replicaId).setFull(false);
+            group.disk(replicaId).setFailing(false);
+            group.disk(replicaId).setSlow(false);
+            group.clock(replicaId).skew(0, 0);
+            group.clock(replicaId).resume();
+            group.restart(replicaId, DiskOutcome.SYNCED_PREFIX);
         }
     }
 
@@ -169,32 +169,32 @@ final class FaultInjector {
     }
 
     /** Where a crash costs a replica its votes, only as many may crash as may be faulty; whether it did. */
-    private boolean crash(int seat, Occasion when) {
+    private boolean crash(int replicaId, Occasion when) {
         boolean happens =
-                !group.replica(seat).isCrashed() && (!group.deployment().forgets() || mayBecomeFaulty(seat));
+                !group.replica(replicaId).isCrashed() && (!group.deployment().forgets() || mayBecomeFaulty(replicaId));
         if (happens) {
-            group.tell(watcher -> watcher.struck(group.nowMicros(), seat, when));
-            group.crash(seat);
-            hints.crashed(seat);
+            group.tell(watcher -> watcher.struck(group.nowMicros(), replicaId, when));
+            group.crash(replicaId);
+            hints.crashed(replicaId);
         }
         return happens;
     }
 
-    private boolean isSeat(int seat) {
-        return seat < group.seats();
+    private boolean isSeat(int replicaId) {
+        return replicaId < group.replicaCount();
     }
 
     /** Whether one more seat may be faulty: the budget that keeps faults survivable. */
-    private boolean mayBecomeFaulty(int seat) {
+    private boolean mayBecomeFaulty(int replicaId) {
         return beyondBudget
-                || group.isFaulty(seat)
+                || group.isFaulty(replicaId)
                 || group.faultySeats() < group.parties().membership().size().f();
     }
 
     private final class Scheduling implements Fault.Cases<Boolean> {
         @Override
         public Boolean crash(Fault.Crash fault) {
-            if (isSeat(fault.seat())) {
+            if (isSeat(fault.replicaId())) {
                 at(fault, () -> ambush(fault));
             }
             return true;
@@ -202,62 +202,62 @@ final class FaultInjector {
 
         private boolean ambush(Fault.Crash fault) {
             if (fault.when() == Occasion.AT_ONCE) {
-                return FaultInjector.this.crash(fault.seat(), fault.when());
+                return FaultInjector.this.crash(fault.replicaId(), fault.when());
             }
-            ambushes.put(fault.seat(), fault.when());
+            ambushes.put(fault.replicaId(), fault.when());
             if (fault.when() == Occasion.HANDS_OVER) {
-                hints.handOver(fault.seat(), () -> spring(fault.seat(), Occasion.HANDS_OVER));
+                hints.handOver(fault.replicaId(), () -> spring(fault.replicaId(), Occasion.HANDS_OVER));
             }
             return false; // not yet
         }
 
         @Override
         public Boolean restart(Fault.Restart fault) {
-            if (isSeat(fault.seat())) {
-                at(fault, () -> restart(fault.seat(), fault.found()));
+            if (isSeat(fault.replicaId())) {
+                at(fault, () -> restart(fault.replicaId(), fault.found()));
             }
             return true;
         }
 
         /** Where the budget does not allow another seat to forget its votes, the disk turns out to have kept them. */
-        private boolean restart(int seat, DiskOutcome found) {
-            if (!group.replica(seat).isCrashed()) {
+        private boolean restart(int replicaId, DiskOutcome found) {
+            if (!group.replica(replicaId).isCrashed()) {
                 return false;
             }
-            boolean allowed = !found.forgetsVotes() || mayBecomeFaulty(seat);
-            group.restart(seat, allowed ? found : DiskOutcome.SYNCED_PREFIX);
-            group.disk(seat).setFull(found == DiskOutcome.FULL);
+            boolean allowed = !found.forgetsVotes() || mayBecomeFaulty(replicaId);
+            group.restart(replicaId, allowed ? found : DiskOutcome.SYNCED_PREFIX);
+            group.disk(replicaId).setFull(found == DiskOutcome.FULL);
             return true;
         }
 
         @Override
         public Boolean pause(Fault.Pause fault) {
-            if (isSeat(fault.seat())) {
-                SimClock clock = group.clock(fault.seat());
-                ails(fault, new Ailment("paused", fault.seat()), () -> pause(fault.seat()), clock::resume);
+            if (isSeat(fault.replicaId())) {
+                SimClock clock = group.clock(fault.replicaId());
+                ails(fault, new Ailment("paused", fault.replicaId()), () -> pause(fault.replicaId()), clock::resume);
             }
             return true;
         }
 
-        private void pause(int seat) {
-            if (!group.replica(seat).isCrashed()) {
+        private void pause(int replicaId) {
+            if (!group.replica(replicaId).isCrashed()) {
                 group.reach(Mark.PAUSED);
-                group.clock(seat).pause();
+                group.clock(replicaId).pause();
             }
         }
 
         @Override
         public Boolean skew(Fault.Skew fault) {
-            if (isSeat(fault.seat())) {
-                SimClock clock = group.clock(fault.seat());
-                ails(fault, new Ailment("skewed", fault.seat()), () -> skewClock(fault), () -> clock.skew(0, 0));
+            if (isSeat(fault.replicaId())) {
+                SimClock clock = group.clock(fault.replicaId());
+                ails(fault, new Ailment("skewed", fault.replicaId()), () -> skewClock(fault), () -> clock.skew(0, 0));
             }
             return true;
         }
 
         private void skewClock(Fault.Skew fault) {
             group.reach(Mark.SKEWED);
-            group.clock(fault.seat()).skew(fault.ratePpm(), fault.jumpMicros());
+            group.clock(fault.replicaId()).skew(fault.ratePpm(), fault.jumpMicros());
         }
 
         @Override
@@ -310,10 +310,10 @@ final class FaultInjector {
 
         @Override
         public Boolean disk(Fault.DiskFault fault) {
-            if (isSeat(fault.seat())) {
+            if (isSeat(fault.replicaId())) {
                 ails(
                         fault,
-                        new Ailment("disk " + fault.what(), fault.seat()),
+                        new Ailment("disk " + fault.what(), fault.replicaId()),
                         () -> setDisk(fault, true),
                         () -> setDisk(fault, false));
             }
@@ -321,7 +321,7 @@ final class FaultInjector {
         }
 
         private void setDisk(Fault.DiskFault fault, boolean isSo) {
-            SimDisk disk = group.disk(fault.seat());
+            SimDisk disk = group.disk(fault.replicaId());
             switch (fault.what()) {
                 case FULL -> disk.setFull(isSo);
                 case FAILING -> disk.setFailing(isSo);
@@ -332,11 +332,11 @@ final class FaultInjector {
         /** Faulty from the beginning: what it will do is nobody's business to judge. */
         @Override
         public Boolean byzantine(Fault.Byzantine fault) {
-            if (isSeat(fault.seat()) && mayBecomeFaulty(fault.seat())) {
-                group.setFaulty(fault.seat());
+            if (isSeat(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
+                group.setFaulty(fault.replicaId());
                 at(fault, () -> true);
                 byzantine.misbehave(
-                        fault.seat(),
+                        fault.replicaId(),
                         fault.behaviour(),
                         fault.during().fromMicros(),
                         fault.during().untilMicros());
@@ -346,8 +346,8 @@ final class FaultInjector {
 
         @Override
         public Boolean twins(Fault.Twins fault) {
-            if (isSeat(fault.seat()) && mayBecomeFaulty(fault.seat())) {
-                group.setFaulty(fault.seat());
+            if (isSeat(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
+                group.setFaulty(fault.replicaId());
                 at(fault, () -> true);
                 group.after(fault.during().fromMicros(), () -> placeTwins(fault));
             }
@@ -355,16 +355,17 @@ final class FaultInjector {
         }
 
         private void placeTwins(Fault.Twins fault) {
-            TwinSeat twins = TwinSeat.place(group, rounds(fault.seat()));
+            TwinReplica twins = TwinReplica.place(group, rounds(fault.replicaId()));
             TimeSpan during = fault.during();
             if (during.untilMicros() < TimeSpan.EVER_MICROS) {
                 group.after(during.untilMicros() - during.fromMicros(), twins::leave);
             }
         }
 
-        private TwinScenario rounds(int seat) {
-            RandomStream random = group.random("twins " + seat);
-            return TwinScenario.random(group.seats(), seat, group.settings().leaderTimeoutMicros(), random);
+        private TwinScenario rounds(int replicaId) {
+            RandomStream random = group.random("twins " + replicaId);
+            return TwinScenario.random(
+                    group.replicaCount(), replicaId, group.settings().leaderTimeoutMicros(), random);
         }
 
         @Override

@@ -119,11 +119,11 @@ final class GroupWorld {
     /** The number with which a client may go on that has nothing on its way, as replicas tell it. */
     long freshOperation(ClientId client) {
         long fresh = 1;
-        for (int seat = 0; seat < group.seats(); seat++) {
-            if (!group.isFaulty(seat)) {
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            if (!group.isFaulty(replicaId)) {
                 fresh = Math.max(
                         fresh,
-                        group.replica(seat)
+                        group.replica(replicaId)
                                 .host()
                                 .map(host -> host.firstFreeOperation(client))
                                 .orElse(1L));

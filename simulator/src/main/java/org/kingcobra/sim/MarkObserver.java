@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
@@ -49,8 +49,8 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
-        silent.set(seat);
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        silent.set(replicaId);
     }
 
     @Override
@@ -92,12 +92,12 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
         group.reach(Mark.DECIDED);
-        if (!group.isFaulty(seat)) {
-            group.replica(seat).order().ifPresent(this::markTerms);
+        if (!group.isFaulty(replicaId)) {
+            group.replica(replicaId).order().ifPresent(this::markTerms);
         }
-        if (group.replica(seat)
+        if (group.replica(replicaId)
                 .host()
                 .filter(host -> host.agreedTimeMicros() > 0)
                 .isPresent()) {
@@ -105,7 +105,7 @@ final class MarkObserver implements Observer {
         }
         if (batch.sequence() > markedSequence) {
             markedSequence = batch.sequence();
-            group.replica(seat).host().map(ReplicaHost::faultRecord).ifPresent(this::mark);
+            group.replica(replicaId).host().map(BatchExecutor::faultRecord).ifPresent(this::mark);
         }
     }
 
@@ -132,20 +132,20 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void summarised(long atMicros, int seat, long sequence, Digest state) {
+    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
         checkpointAtMicros = atMicros;
     }
 
     @Override
-    public void restored(long atMicros, int seat, long sequence, Digest chainHead) {
-        if (!group.isByzantine(seat)) {
+    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
+        if (!group.isByzantine(replicaId)) {
             group.reach(Mark.STATE_TRANSFERRED);
         }
     }
 
     @Override
-    public void reported(long atMicros, int seat, Evidence evidence) {
-        if (!group.isByzantine(seat)) {
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
+        if (!group.isByzantine(replicaId)) {
             group.reach(
                     evidence instanceof Evidence.Equivocation
                             ? Mark.EVIDENCE_OF_EQUIVOCATION
@@ -154,30 +154,30 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage usage) {
-        if (group.replica(seat)
+    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+        if (group.replica(replicaId)
                 .order()
                 .filter(order -> order.logEnd() > order.stableSequence() + logLength)
                 .isPresent()) {
             group.reach(Mark.CHECKPOINT_DEFERRED);
         }
-        if (!group.replica(seat).hears()) {
-            stuck.add(seat);
-        } else if (stuck.remove(seat) && !group.isByzantine(seat)) {
+        if (!group.replica(replicaId).hears()) {
+            stuck.add(replicaId);
+        } else if (stuck.remove(replicaId) && !group.isByzantine(replicaId)) {
             group.reach(Mark.WENT_ON);
         }
     }
 
     @Override
-    public void crashed(long atMicros, int seat) {
-        stuck.remove(seat);
+    public void crashed(long atMicros, int replicaId) {
+        stuck.remove(replicaId);
         if (atMicros - stoppedAtMicros < NEAR_MICROS) {
             group.reach(Mark.CRASHED_IN_LEADER_CHANGE);
         }
         if (atMicros - checkpointAtMicros < NEAR_MICROS) {
             group.reach(Mark.CRASHED_NEAR_CHECKPOINT);
         }
-        for (int other = 0; other < group.seats(); other++) {
+        for (int other = 0; other < group.replicaCount(); other++) {
             if (!group.replica(other).isCrashed()) {
                 return;
             }
@@ -186,8 +186,8 @@ final class MarkObserver implements Observer {
     }
 
     @Override
-    public void restarted(long atMicros, int seat, DiskOutcome found) {
-        if (!healed && !group.isByzantine(seat)) {
+    public void restarted(long atMicros, int replicaId, DiskOutcome found) {
+        if (!healed && !group.isByzantine(replicaId)) {
             group.reach(found.forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
         }
     }

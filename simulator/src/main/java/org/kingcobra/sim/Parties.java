@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.SignedReplies;
@@ -51,15 +51,15 @@ final class Parties {
     private final Set<ClientId> replicaKeys = new TreeSet<>();
     private Membership membership;
     private final CheckedEnvelopes envelopes;
-    private final HostRules rules;
+    private final ExecutionLimits rules;
     private final Map<Long, List<Integer>> skipped = new TreeMap<>();
     private final Map<ByteString, Digest> digests = new HashMap<>(); // never iterated
 
     Parties(long seed, SimGroup.Shape shape) {
         RandomStream random = RandomStream.named(seed, "keys");
         keys = shape.deployment().signsForReal() ? new RealKeys(random) : new SimKeys(random);
-        for (int seat = 0; seat < shape.replicas(); seat++) {
-            replicas.add(keys.identity("replica " + seat));
+        for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
+            replicas.add(keys.identity("replica " + replicaId));
         }
         for (int number = 0; number < shape.workload().size().clients(); number++) {
             String name = "client " + (shape.replicas() + number);
@@ -68,7 +68,7 @@ final class Parties {
                     .map(keys::known)
                     .orElseGet(() -> client(name, shape.workload(), random)));
         }
-        int spares = shape.deployment().spareSeats();
+        int spares = shape.deployment().spareReplicas();
         int voters = replicas.size() - spares - shape.deployment().standbys();
         List<ClientId> ids = replicas.stream().map(Identity::id).toList();
         authority = !shape.deployment().reconfigures() && !shape.workload().isUpgraded()
@@ -82,7 +82,7 @@ final class Parties {
                 ? new Membership(genesis.groupId(), 0, genesis.replicas(), keys)
                 : Membership.first(ConfigurationChain.of(genesis), keys);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys));
-        rules = new HostRules(
+        rules = new ExecutionLimits(
                 shape.settings().window(),
                 shape.settings().checkpointInterval(),
                 clients.size() * shape.pace().instances()
@@ -125,8 +125,8 @@ final class Parties {
     }
 
     /** The seat's machine uses this key from its next start. */
-    void install(int seat, Identity identity) {
-        replicas.set(seat, identity);
+    void install(int replicaId, Identity identity) {
+        replicas.set(replicaId, identity);
     }
 
     /** Verifies a replica's chain as a stranger would. Returns whether it is proven and agrees with all others. */
@@ -154,8 +154,8 @@ final class Parties {
         return membership;
     }
 
-    Identity replica(int seat) {
-        return replicas.get(seat);
+    Identity replica(int replicaId) {
+        return replicas.get(replicaId);
     }
 
     Identity client(int number) {
@@ -178,7 +178,7 @@ final class Parties {
         return digests.computeIfAbsent(envelope, Digest::of);
     }
 
-    HostRules rules() {
+    ExecutionLimits rules() {
         return rules;
     }
 

@@ -10,18 +10,18 @@ import org.kingcobra.sim.check.Violation;
 /** The format version that one simulated replica runs, from start to start. */
 final class ReplicaFormat {
     private final SimGroup group;
-    private final int seat;
+    private final int replicaId;
     private FormatVersion version;
     private boolean hasStarted;
 
-    ReplicaFormat(SimGroup group, int seat) {
+    ReplicaFormat(SimGroup group, int replicaId) {
         this.group = group;
-        this.seat = seat;
+        this.replicaId = replicaId;
         this.version = switch (group.deployment().formats()) {
             case FORMAT1 -> FormatVersion.V1;
             case FORMAT2 -> FormatVersion.V2;
             case UPGRADE ->
-                group.random("format " + seat).pick(List.of(FormatVersion.V1, FormatVersion.V1, FormatVersion.V2));
+                group.random("format " + replicaId).pick(List.of(FormatVersion.V1, FormatVersion.V1, FormatVersion.V2));
         };
     }
 
@@ -49,12 +49,12 @@ final class ReplicaFormat {
                 group.violate(new Violation(
                         "I15",
                         group.nowMicros(),
-                        seat,
+                        replicaId,
                         0,
                         "replica " + to + " cannot read in " + theirs + " what it sends in " + version + ": "
                                 + ordering.message().getClass().getSimpleName()));
             }
         }
-        group.send(seat, to, message);
+        group.send(replicaId, to, message);
     }
 }

@@ -18,21 +18,21 @@ import org.kingcobra.bft.model.Digest;
 /** Signs what a simulated replica answers, and sends it to each client that has asked or hears the events of a topic. */
 final class ReplyRoute implements ReplyRouter.Out {
     private final SimGroup group;
-    private final int seat;
+    private final int replicaId;
     private final ClockTeller teller;
     private ReplyRouter router;
 
     /** @param teller hears of the work that there is */
-    ReplyRoute(SimGroup group, int seat, ClockTeller teller) {
+    ReplyRoute(SimGroup group, int replicaId, ClockTeller teller) {
         this.group = group;
-        this.seat = seat;
+        this.replicaId = replicaId;
         this.teller = teller;
-        this.router = new ReplyRouter(seat, group.parties().replica(seat), this);
+        this.router = new ReplyRouter(replicaId, group.parties().replica(replicaId), this);
     }
 
     /** A new run of the replica remembers no request and no answer. */
     void restart() {
-        router = new ReplyRouter(seat, group.parties().replica(seat), this);
+        router = new ReplyRouter(replicaId, group.parties().replica(replicaId), this);
     }
 
     ReplyRouter router() {
@@ -44,38 +44,38 @@ final class ReplyRoute implements ReplyRouter.Out {
             teller.work();
         }
         router.onExecuted(
-                batch, execution, SignedReplies.attestation(group.parties().genesis(), seat, execution));
+                batch, execution, SignedReplies.attestation(group.parties().genesis(), replicaId, execution));
     }
 
     @Override
     public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
-        group.audience(answer).forEach(client -> group.reply(seat, client, reply.get()));
+        group.audience(answer).forEach(client -> group.reply(replicaId, client, reply.get()));
     }
 
     @Override
     public void hint(ClientInstance client, LeaderHint hint) {
-        group.nodeOf(client.client()).ifPresent(node -> group.send(seat, node, new SimMessage.Hint(hint)));
+        group.nodeOf(client.client()).ifPresent(node -> group.send(replicaId, node, new SimMessage.Hint(hint)));
     }
 
     /** What was answered before, to a client that asks again. */
     void recall(int client, ByteString leaf) {
         group.reply(
-                seat,
+                replicaId,
                 client,
                 SignedReplies.recalled(
-                        group.parties().genesis(), seat, group.parties().replica(seat), leaf));
+                        group.parties().genesis(), replicaId, group.parties().replica(replicaId), leaf));
     }
 
     /** Answers BUSY to a client whose envelope has found no room, or has lost it. */
     void admitted(int from, SimMessage.Request request, Admission admission) {
         if (admission.outcome() == Admission.Outcome.BUSY && !group.isReplica(from)) {
             Notice.Busy.of(request.bytes(), admission.reason())
-                    .ifPresent(busy -> group.send(seat, from, new SimMessage.Refusal(busy)));
+                    .ifPresent(busy -> group.send(replicaId, from, new SimMessage.Refusal(busy)));
         }
         for (ByteString dropped : admission.displaced()) {
             Notice.Busy.of(dropped, Admission.DISPLACED)
                     .ifPresent(busy -> group.nodeOf(busy.client().client())
-                            .ifPresent(node -> group.send(seat, node, new SimMessage.Refusal(busy))));
+                            .ifPresent(node -> group.send(replicaId, node, new SimMessage.Refusal(busy))));
         }
     }
 
@@ -83,9 +83,9 @@ final class ReplyRoute implements ReplyRouter.Out {
     PendingReads.ReadRequest answerable(int from, SimMessage.Read read) {
         ClientId link = new ClientId(Digest.hasher().add(from).digest().bytes());
         return new PendingReads.ReadRequest(link, read.minimum(), read.operation(), answer -> {
-            if (!group.replica(seat).isCrashed()) {
-                group.replica(seat).answersRead(answer.mark());
-                group.send(seat, from, new SimMessage.ReadAnswer(read.number(), answer));
+            if (!group.replica(replicaId).isCrashed()) {
+                group.replica(replicaId).answersRead(answer.mark());
+                group.send(replicaId, from, new SimMessage.ReadAnswer(read.number(), answer));
             }
         });
     }

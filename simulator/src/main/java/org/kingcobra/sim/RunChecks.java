@@ -33,7 +33,7 @@ import org.kingcobra.sim.check.Check.Summarised;
 import org.kingcobra.sim.check.Check.Told;
 import org.kingcobra.sim.check.Checks;
 import org.kingcobra.sim.check.Facts;
-import org.kingcobra.sim.check.Facts.SeatView;
+import org.kingcobra.sim.check.Facts.ReplicaView;
 import org.kingcobra.sim.check.FairShares;
 import org.kingcobra.sim.check.FullTerms;
 import org.kingcobra.sim.check.ServiceExceptions;
@@ -53,12 +53,12 @@ final class RunChecks implements Observer {
 
     RunChecks(SimGroup group, CalmPeriod calm) {
         this.group = group;
-        this.latest = new Message[group.seats()];
+        this.latest = new Message[group.replicaCount()];
         Facts facts = new Facts(
-                group.seats(),
+                group.replicaCount(),
                 group.settings(),
                 group.parties().rules(),
-                new GroupSeats(group),
+                new GroupReplicas(group),
                 group.parties()::signedByReplica,
                 group.parties()::isSaidBy,
                 group.parties()::proves,
@@ -84,9 +84,11 @@ final class RunChecks implements Observer {
 
     /** To be called when the run is over. */
     void end() {
-        List<Standing> replicas = group.parties().membership().chain().newest().seats().keySet().stream()
-                .map(seat -> new Standing(
-                        seat, group.replica(seat).host(), group.replica(seat).hasArchive()))
+        List<Standing> replicas = group.parties().membership().chain().newest().members().keySet().stream()
+                .map(replicaId -> new Standing(
+                        replicaId,
+                        group.replica(replicaId).host(),
+                        group.replica(replicaId).hasArchive()))
                 .toList();
         checks.ended(new Ending(
                 group.nowMicros(),
@@ -112,29 +114,29 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void arrived(int seat, ByteString envelope) {
-        checks.arrived(seat, envelope);
+    public void arrived(int replicaId, ByteString envelope) {
+        checks.arrived(replicaId, envelope);
     }
 
     @Override
-    public void unlinked(int seat, int peer) {
-        checks.unlinked(seat, peer);
+    public void unlinked(int replicaId, int peer) {
+        checks.unlinked(replicaId, peer);
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
-        checks.began(atMicros, seat, incarnation);
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        checks.began(atMicros, replicaId, incarnation);
     }
 
     @Override
-    public void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {
-        if (!group.isByzantine(seat)) { // whatever is executed there
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+        if (!group.isByzantine(replicaId)) { // whatever is executed there
             checks.executed(new Executed(
                     atMicros,
-                    seat,
+                    replicaId,
                     batch.envelopes(),
                     execution,
-                    group.replica(seat).host().orElseThrow()));
+                    group.replica(replicaId).host().orElseThrow()));
         }
     }
 
@@ -144,25 +146,25 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void summarised(long atMicros, int seat, long sequence, Digest state) {
-        checks.summarised(new Summarised(atMicros, seat, sequence, state));
+    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
+        checks.summarised(new Summarised(atMicros, replicaId, sequence, state));
     }
 
     @Override
-    public void stabilised(long atMicros, int seat, long sequence) {
-        checks.stabilised(atMicros, seat, sequence);
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        checks.stabilised(atMicros, replicaId, sequence);
     }
 
     @Override
-    public void restored(long atMicros, int seat, long sequence, Digest chainHead) {
-        checks.restored(new Restored(atMicros, seat, sequence, chainHead));
+    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
+        checks.restored(new Restored(atMicros, replicaId, sequence, chainHead));
     }
 
     @Override
-    public void heardFromFaulty(long atMicros, int seat, int from, SimMessage message) {
+    public void heardFromFaulty(long atMicros, int replicaId, int from, SimMessage message) {
         if (message instanceof SimMessage.Ordering ordering
-                && group.replica(seat).hears()) {
-            checks.heard(atMicros, seat, ordering.message());
+                && group.replica(replicaId).hears()) {
+            checks.heard(atMicros, replicaId, ordering.message());
         }
     }
 
@@ -192,109 +194,112 @@ final class RunChecks implements Observer {
     }
 
     @Override
-    public void toldClock(long atMicros, int seat, long readingMicros) {
-        checks.toldClock(atMicros, seat, readingMicros);
+    public void toldClock(long atMicros, int replicaId, long readingMicros) {
+        checks.toldClock(atMicros, replicaId, readingMicros);
     }
 
     @Override
-    public void reported(long atMicros, int seat, Evidence evidence) {
-        checks.reported(atMicros, seat, evidence);
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
+        checks.reported(atMicros, replicaId, evidence);
     }
 
     /** What a link between the two has damaged looks as if its sender had. */
     @Override
-    public void suspected(long atMicros, int seat, int suspect, String why) {
-        if (!group.network().hasDamaged(suspect, seat) && !group.network().hasDamaged(seat, suspect)) {
-            checks.suspected(atMicros, seat, suspect, why);
+    public void suspected(long atMicros, int replicaId, int suspect, String why) {
+        if (!group.network().hasDamaged(suspect, replicaId) && !group.network().hasDamaged(replicaId, suspect)) {
+            checks.suspected(atMicros, replicaId, suspect, why);
         }
     }
 
     @Override
-    public void diverged(long atMicros, int seat, long sequence) {
-        checks.diverged(atMicros, seat, sequence);
+    public void diverged(long atMicros, int replicaId, long sequence) {
+        checks.diverged(atMicros, replicaId, sequence);
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage usage) {
-        checks.held(atMicros, seat, usage);
+    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+        checks.held(atMicros, replicaId, usage);
     }
 
     @Override
-    public void crashed(long atMicros, int seat) {
-        checks.crashed(atMicros, seat);
+    public void crashed(long atMicros, int replicaId) {
+        checks.crashed(atMicros, replicaId);
     }
 
     @Override
-    public void broken(long atMicros, int seat, String what) {
-        if (!group.isByzantine(seat)) {
-            group.violate(
-                    new Violation("I0", atMicros, seat, group.replica(seat).executed(), "own bug: " + what));
+    public void broken(long atMicros, int replicaId, String what) {
+        if (!group.isByzantine(replicaId)) {
+            group.violate(new Violation(
+                    "I0", atMicros, replicaId, group.replica(replicaId).executed(), "own bug: " + what));
         }
     }
 
     /** The seats of a group as its invariants see them. */
-    static final class GroupSeats implements SeatView {
+    static final class GroupReplicas implements ReplicaView {
         private final SimGroup group;
 
-        GroupSeats(SimGroup group) {
+        GroupReplicas(SimGroup group) {
             this.group = group;
         }
 
         @Override
-        public boolean isFaulty(int seat) {
-            return group.isFaulty(seat);
+        public boolean isFaulty(int replicaId) {
+            return group.isFaulty(replicaId);
         }
 
         @Override
-        public boolean isByzantine(int seat) {
-            return group.isByzantine(seat);
+        public boolean isByzantine(int replicaId) {
+            return group.isByzantine(replicaId);
         }
 
         @Override
-        public boolean isAccountable(int seat) {
-            return group.isAccountable(seat);
+        public boolean isAccountable(int replicaId) {
+            return group.isAccountable(replicaId);
         }
 
         @Override
-        public Optional<Slot> regency(int seat) {
-            SimReplica replica = group.replica(seat);
+        public Optional<Slot> regency(int replicaId) {
+            SimReplica replica = group.replica(replicaId);
             return replica.takesPart() ? replica.regency() : Optional.empty();
         }
 
         @Override
-        public boolean keepsProposal(int seat, long sequence) {
-            return group.replica(seat)
+        public boolean keepsProposal(int replicaId, long sequence) {
+            return group.replica(replicaId)
                     .order()
                     .filter(order -> order.keepsProposal(sequence))
                     .isPresent();
         }
 
         @Override
-        public long logEnd(int seat) {
-            return group.replica(seat).order().map(OrderingReplica::logEnd).orElse(0L);
+        public long logEnd(int replicaId) {
+            return group.replica(replicaId).order().map(OrderingReplica::logEnd).orElse(0L);
         }
 
         @Override
-        public boolean judgesProposal(int seat, long sequence) {
-            return group.replica(seat)
+        public boolean judgesProposal(int replicaId, long sequence) {
+            return group.replica(replicaId)
                     .order()
                     .filter(order -> order.judgesProposal(sequence))
                     .isPresent();
         }
 
         @Override
-        public long clockMicros(int seat) {
-            return group.clock(seat).nowMicros();
+        public long clockMicros(int replicaId) {
+            return group.clock(replicaId).nowMicros();
         }
 
         @Override
-        public boolean isSpent(int seat, ByteString envelope) {
-            return group.replica(seat).isSpent(envelope);
+        public boolean isSpent(int replicaId, ByteString envelope) {
+            return group.replica(replicaId).isSpent(envelope);
         }
 
         @Override
         public long configurationOf(int client) {
-            return group.clients().get(client - group.seats()).configuration().number();
+            return group.clients()
+                    .get(client - group.replicaCount())
+                    .configuration()
+                    .number();
         }
 
         @Override
@@ -303,16 +308,16 @@ final class RunChecks implements Observer {
         }
 
         @Override
-        public Optional<Recovered> log(int seat) {
+        public Optional<Recovered> log(int replicaId) {
             return group.deployment().forgets()
                     ? Optional.empty()
                     : Optional.of(ReplicaLog.inspect(
-                            group.disk(seat), group.replica(seat).logOwner()));
+                            group.disk(replicaId), group.replica(replicaId).logOwner()));
         }
 
         @Override
-        public SimDisk disk(int seat) {
-            return group.disk(seat);
+        public SimDisk disk(int replicaId) {
+            return group.disk(replicaId);
         }
     }
 }

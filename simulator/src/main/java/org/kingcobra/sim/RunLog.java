@@ -59,28 +59,28 @@ final class RunLog {
         }
     }
 
-    void executed(int seat, DecidedBatch batch, Execution execution) {
-        add(TraceEvent.EXECUTED, seat, batch.sequence(), Fingerprint.beginning(execution.chainHead()));
-        tell(observer -> observer.executed(now(), seat, batch, execution));
+    void executed(int replicaId, DecidedBatch batch, Execution execution) {
+        add(TraceEvent.EXECUTED, replicaId, batch.sequence(), Fingerprint.beginning(execution.chainHead()));
+        tell(observer -> observer.executed(now(), replicaId, batch, execution));
     }
 
-    void restored(int seat, long sequence, Digest chainHead) {
-        add(TraceEvent.RESTORED, seat, sequence, Fingerprint.beginning(chainHead));
-        tell(observer -> observer.restored(now(), seat, sequence, chainHead));
+    void restored(int replicaId, long sequence, Digest chainHead) {
+        add(TraceEvent.RESTORED, replicaId, sequence, Fingerprint.beginning(chainHead));
+        tell(observer -> observer.restored(now(), replicaId, sequence, chainHead));
     }
 
-    void reported(int seat, Evidence found) {
-        add(TraceEvent.REPORTED, seat, found.accused(), found instanceof Evidence.Equivocation ? 1 : 0);
-        tell(observer -> observer.reported(now(), seat, found));
+    void reported(int replicaId, Evidence found) {
+        add(TraceEvent.REPORTED, replicaId, found.accused(), found instanceof Evidence.Equivocation ? 1 : 0);
+        tell(observer -> observer.reported(now(), replicaId, found));
     }
 
-    void crashed(int seat) {
-        add(TraceEvent.CRASHED, seat, 0, 0);
-        tell(observer -> observer.crashed(now(), seat));
+    void crashed(int replicaId) {
+        add(TraceEvent.CRASHED, replicaId, 0, 0);
+        tell(observer -> observer.crashed(now(), replicaId));
     }
 
-    void restarts(int seat, DiskOutcome found) {
-        add(TraceEvent.RESTARTED, seat, found.forgetsVotes() ? 1 : 0, 0);
+    void restarts(int replicaId, DiskOutcome found) {
+        add(TraceEvent.RESTARTED, replicaId, found.forgetsVotes() ? 1 : 0, 0);
     }
 
     void answered(Answered event, ByteString leaf) {

@@ -59,15 +59,15 @@ public record Scenario(
                 GroupSize.MAX_REPLICAS,
                 replicas);
         checkArgument(
-                deployment.spareSeats() >= 0 && deployment.spareSeats() < replicas,
+                deployment.spareReplicas() >= 0 && deployment.spareReplicas() < replicas,
                 "expected fewer spare seats than %s replicas, got %s",
                 replicas,
-                deployment.spareSeats());
+                deployment.spareReplicas());
         checkArgument(
                 deployment.standbys() == 0
                         || (deployment.standbys() > 0
                                 && deployment.standbys() < replicas
-                                && deployment.spareSeats() == 0),
+                                && deployment.spareReplicas() == 0),
                 "expected fewer standbys than %s replicas, and no spare seats beside them, got %s",
                 replicas,
                 deployment.standbys());
@@ -125,7 +125,7 @@ public record Scenario(
 
     /** The size of the genesis. Its f bounds the faults of the whole run. */
     public GroupSize firstSize() {
-        return new GroupSize(replicas - deployment.spareSeats() - deployment.standbys());
+        return new GroupSize(replicas - deployment.spareReplicas() - deployment.standbys());
     }
 
     /** The replay string. */
@@ -144,8 +144,8 @@ public record Scenario(
         if (deployment.clockMicros() > 0) {
             words.add(CLOCK + deployment.clockMicros());
         }
-        if (deployment.spareSeats() > 0) {
-            words.add(SPARE + deployment.spareSeats());
+        if (deployment.spareReplicas() > 0) {
+            words.add(SPARE + deployment.spareReplicas());
         }
         if (deployment.standbys() > 0) {
             words.add(STANDBYS + deployment.standbys());
@@ -246,7 +246,7 @@ public record Scenario(
         Deployment deployment = Deployment.PLAIN;
         for (String word : words) {
             if (word.startsWith(SPARE)) {
-                deployment = deployment.withSpareSeats(number(word.substring(SPARE.length()), "spare seats"));
+                deployment = deployment.withSpareReplicas(number(word.substring(SPARE.length()), "spare seats"));
             } else if (word.startsWith(STANDBYS)) {
                 deployment = deployment.withStandbys(number(word.substring(STANDBYS.length()), "standbys"));
             } else if (word.equals(EMPTY)) {
@@ -355,7 +355,7 @@ public record Scenario(
      *     is seated anew
      * @param clockMicros how often each tells its clock while there is work; 0 if never
      * @param signsForReal with the signatures of production, which take a hundred times as long as simulated ones
-     * @param spareSeats how many of the last seats are not in the genesis. An authority adds them, and removes as many
+     * @param spareReplicas how many of the last seats are not in the genesis. An authority adds them, and removes as many
      * @param standbys how many of the last seats are standbys of the genesis
      * @param hasEmptyFolders whether the replicas begin as on the network, and ask each other whether a boot is the first. It
      *     has no effect in a group with spare seats or standbys
@@ -365,7 +365,7 @@ public record Scenario(
             long clockMicros,
             boolean signsForReal,
             Formats formats,
-            int spareSeats,
+            int spareReplicas,
             int standbys,
             boolean hasEmptyFolders) {
         /** As it takes the least to imagine: nothing is forgotten and nobody tells a clock. */
@@ -383,27 +383,29 @@ public record Scenario(
         }
 
         public Deployment with(Durability other) {
-            return new Deployment(other, clockMicros, signsForReal, formats, spareSeats, standbys, hasEmptyFolders);
+            return new Deployment(other, clockMicros, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders);
         }
 
         public Deployment withClockMicros(long other) {
-            return new Deployment(durability, other, signsForReal, formats, spareSeats, standbys, hasEmptyFolders);
+            return new Deployment(durability, other, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders);
         }
 
         public Deployment with(Formats other) {
-            return new Deployment(durability, clockMicros, signsForReal, other, spareSeats, standbys, hasEmptyFolders);
+            return new Deployment(
+                    durability, clockMicros, signsForReal, other, spareReplicas, standbys, hasEmptyFolders);
         }
 
-        public Deployment withSpareSeats(int other) {
+        public Deployment withSpareReplicas(int other) {
             return new Deployment(durability, clockMicros, signsForReal, formats, other, standbys, hasEmptyFolders);
         }
 
         public Deployment withStandbys(int other) {
-            return new Deployment(durability, clockMicros, signsForReal, formats, spareSeats, other, hasEmptyFolders);
+            return new Deployment(
+                    durability, clockMicros, signsForReal, formats, spareReplicas, other, hasEmptyFolders);
         }
 
         public Deployment withEmptyFolders() {
-            return new Deployment(durability, clockMicros, signsForReal, formats, spareSeats, standbys, true);
+            return new Deployment(durability, clockMicros, signsForReal, formats, spareReplicas, standbys, true);
         }
 
         boolean pollsBoots() {
@@ -412,11 +414,11 @@ public record Scenario(
 
         /** Whether the group's members may change. */
         boolean reconfigures() {
-            return spareSeats > 0 || standbys > 0;
+            return spareReplicas > 0 || standbys > 0;
         }
 
         public Deployment signingForReal() {
-            return new Deployment(durability, clockMicros, true, formats, spareSeats, standbys, hasEmptyFolders);
+            return new Deployment(durability, clockMicros, true, formats, spareReplicas, standbys, hasEmptyFolders);
         }
 
         /** Whether a crash costs a replica its votes. */

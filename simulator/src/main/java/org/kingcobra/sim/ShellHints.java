@@ -19,50 +19,51 @@ final class ShellHints {
     }
 
     /** A killed process closes its links. A host that loses power does not. */
-    void crashed(int seat) {
+    void crashed(int replicaId) {
         if (random.below(2) == 0) {
-            closeLinksOf(seat);
+            closeLinksOf(replicaId);
         }
     }
 
     void closeLinksOf(int peer) {
-        IntStream.range(0, group.seats()).forEach(seat -> close(seat, peer));
+        IntStream.range(0, group.replicaCount()).forEach(replicaId -> close(replicaId, peer));
         group.clients().forEach(client -> client.unlinked(peer));
     }
 
     /** The replica sees its link to the peer close. The peer may be running. */
-    void close(int seat, int peer) {
-        if (isWatched(seat, peer)) {
-            group.tell(watcher -> watcher.unlinked(seat, peer));
-            group.replica(seat).happen((node, now) -> node.unlinked(peer, now));
+    void close(int replicaId, int peer) {
+        if (isWatched(replicaId, peer)) {
+            group.tell(watcher -> watcher.unlinked(replicaId, peer));
+            group.replica(replicaId).happen((node, now) -> node.unlinked(peer, now));
         }
     }
 
-    void open(int seat, int peer) {
-        if (isWatched(seat, peer)) {
-            group.replica(seat).happen((node, now) -> node.linked(peer, now));
+    void open(int replicaId, int peer) {
+        if (isWatched(replicaId, peer)) {
+            group.replica(replicaId).happen((node, now) -> node.linked(peer, now));
         }
     }
 
-    private boolean isWatched(int seat, int peer) {
-        return seat != peer && group.isReplica(seat) && group.isReplica(peer);
+    private boolean isWatched(int replicaId, int peer) {
+        return replicaId != peer && group.isReplica(replicaId) && group.isReplica(peer);
     }
 
     /** Runs the stop once the replica has handed over, or after a leader timeout. */
-    void handOver(int seat, Runnable stop) {
-        group.replica(seat).happen(ReplicaNode::handOver);
-        awaitHandover(seat, stop, LOOKS);
+    void handOver(int replicaId, Runnable stop) {
+        group.replica(replicaId).happen(ReplicaNode::handOver);
+        awaitHandover(replicaId, stop, LOOKS);
     }
 
-    private void awaitHandover(int seat, Runnable stop, int looks) {
+    private void awaitHandover(int replicaId, Runnable stop, int looks) {
         if (looks == 0
-                || group.replica(seat)
+                || group.replica(replicaId)
                         .order()
                         .map(OrderingReplica::hasHandedOver)
                         .orElse(true)) {
             stop.run();
         } else {
-            group.after(group.settings().leaderTimeoutMicros() / LOOKS, () -> awaitHandover(seat, stop, looks - 1));
+            group.after(
+                    group.settings().leaderTimeoutMicros() / LOOKS, () -> awaitHandover(replicaId, stop, looks - 1));
         }
     }
 }

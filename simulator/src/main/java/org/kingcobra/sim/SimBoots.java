@@ -41,91 +41,95 @@ final class SimBoots {
     }
 
     /** Switches a machine on for the first time, unless a restart does so earlier. */
-    void switchOn(int seat) {
+    void switchOn(int replicaId) {
         long timeoutMicros = group.settings().leaderTimeoutMicros();
         group.after(random.below(ONE_IN_LATE) == 0 ? random.exponential(2 * timeoutMicros) : 0, () -> {
-            if (!records.containsKey(seat)) {
-                start(seat);
+            if (!records.containsKey(replicaId)) {
+                start(replicaId);
             }
         });
     }
 
-    void loseFolder(int seat) {
-        records.remove(seat);
+    void loseFolder(int replicaId) {
+        records.remove(replicaId);
     }
 
     /** The machine's process starts. Its replica starts as soon as the folder has a verdict. */
-    void start(int seat) {
-        BootRecord record = records.computeIfAbsent(seat, this::newRecord);
+    void start(int replicaId) {
+        BootRecord record = records.computeIfAbsent(replicaId, this::newRecord);
         if (record.getVerdict() == Verdict.PENDING) {
-            BootPoll poll = new BootPoll(genesis.size(), record.getToken(), token -> isSigned(seat, token));
-            polls.put(seat, poll);
-            pollLater(seat, poll);
+            BootPoll poll = new BootPoll(genesis.size(), record.getToken(), token -> isSigned(replicaId, token));
+            polls.put(replicaId, poll);
+            pollLater(replicaId, poll);
         } else {
-            group.startReplica(seat);
+            group.startReplica(replicaId);
         }
     }
 
-    private boolean isSigned(int seat, ByteString token) {
+    private boolean isSigned(int replicaId, ByteString token) {
         return BootToken.isSigned(
-                token, genesis, genesis.replicas().get(seat), group.parties().keys());
+                token,
+                genesis,
+                genesis.replicas().get(replicaId),
+                group.parties().keys());
     }
 
-    private BootRecord newRecord(int seat) {
+    private BootRecord newRecord(int replicaId) {
         ByteString nonce = Digest.hasher().add(random.nextLong()).digest().bytes();
         return BootRecord.newBuilder()
                 .setVerdict(Verdict.PENDING)
-                .setToken(BootToken.sign(nonce, genesis, group.parties().replica(seat)))
-                .addAllWitnessed(Collections.nCopies(group.seats(), ByteString.EMPTY))
+                .setToken(BootToken.sign(nonce, genesis, group.parties().replica(replicaId)))
+                .addAllWitnessed(Collections.nCopies(group.replicaCount(), ByteString.EMPTY))
                 .build();
     }
 
-    private BootRecord record(int seat) {
-        return records.computeIfAbsent(seat, this::newRecord);
+    private BootRecord record(int replicaId) {
+        return records.computeIfAbsent(replicaId, this::newRecord);
     }
 
-    private void pollLater(int seat, BootPoll poll) {
+    private void pollLater(int replicaId, BootPoll poll) {
         group.after(1 + random.exponential(group.settings().leaderTimeoutMicros() / POLLS_PER_TIMEOUT), () -> {
-            if (poll.equals(polls.get(seat))) {
-                poll(seat, poll);
+            if (poll.equals(polls.get(replicaId))) {
+                poll(replicaId, poll);
             }
         });
     }
 
-    private void poll(int seat, BootPoll poll) {
+    private void poll(int replicaId, BootPoll poll) {
         boolean hasWaited = true;
         int advanced = 0;
-        for (int peer = 0; peer < group.seats(); peer++) {
-            if (peer != seat && isLinked(seat, peer)) {
+        for (int peer = 0; peer < group.replicaCount(); peer++) {
+            if (peer != replicaId && isLinked(replicaId, peer)) {
                 if (random.below(2) == 0) {
-                    show(seat, peer);
-                    show(peer, seat);
+                    show(replicaId, peer);
+                    show(peer, replicaId);
                 }
                 hasWaited &= poll.hasHeard(peer);
                 advanced += group.replica(peer).executed() > 0 ? 1 : 0;
             }
         }
         Verdict verdict = poll.verdict(hasWaited, advanced > genesis.size().f(), /* isReconfigured= */ false);
-        if (verdict == Verdict.LATER || (verdict == Verdict.FIRST && writeToken(seat))) {
-            decide(seat, verdict);
+        if (verdict == Verdict.LATER || (verdict == Verdict.FIRST && writeToken(replicaId))) {
+            decide(replicaId, verdict);
         } else {
-            pollLater(seat, poll);
+            pollLater(replicaId, poll);
         }
     }
 
-    private boolean isLinked(int seat, int peer) {
+    private boolean isLinked(int replicaId, int peer) {
         return (polls.containsKey(peer) || !group.replica(peer).isCrashed())
-                && group.network().reaches(seat, peer)
-                && group.network().reaches(peer, seat);
+                && group.network().reaches(replicaId, peer)
+                && group.network().reaches(peer, replicaId);
     }
 
-    private void show(int seat, int witness) {
-        ByteString token = record(seat).getToken();
-        records.put(witness, BootPoll.witnessed(record(witness), seat, token));
-        BootPoll poll = polls.get(seat);
+    private void show(int replicaId, int witness) {
+        ByteString token = record(replicaId).getToken();
+        records.put(witness, BootPoll.witnessed(record(witness), replicaId, token));
+        BootPoll poll = polls.get(replicaId);
         if (poll != null) {
             poll.hear(
-                    witness, group.isByzantine(witness) ? falseAnswer(token) : BootPoll.answer(record(witness), seat));
+                    witness,
+                    group.isByzantine(witness) ? falseAnswer(token) : BootPoll.answer(record(witness), replicaId));
         }
     }
 
@@ -138,25 +142,29 @@ final class SimBoots {
                 .build();
     }
 
-    private boolean writeToken(int seat) {
-        if (!group.disk(seat).takesWrites() || FirstBoot.init(group.disk(seat)) != Storage.Outcome.WRITTEN) {
+    private boolean writeToken(int replicaId) {
+        if (!group.disk(replicaId).takesWrites() || FirstBoot.init(group.disk(replicaId)) != Storage.Outcome.WRITTEN) {
             return false;
         }
-        group.disk(seat).settle();
+        group.disk(replicaId).settle();
         return true;
     }
 
-    private void decide(int seat, Verdict verdict) {
+    private void decide(int replicaId, Verdict verdict) {
         if (verdict == Verdict.LATER) {
-            group.setAmnesiac(seat);
-        } else if (hadFirstBoot.get(seat) && !group.isByzantine(seat)) {
+            group.setAmnesiac(replicaId);
+        } else if (hadFirstBoot.get(replicaId) && !group.isByzantine(replicaId)) {
             group.violate(new Violation(
-                    "I15", group.nowMicros(), seat, 0, "it has lost its folder, and takes this boot for its first"));
+                    "I15",
+                    group.nowMicros(),
+                    replicaId,
+                    0,
+                    "it has lost its folder, and takes this boot for its first"));
         }
-        hadFirstBoot.set(seat, hadFirstBoot.get(seat) || verdict == Verdict.FIRST);
+        hadFirstBoot.set(replicaId, hadFirstBoot.get(replicaId) || verdict == Verdict.FIRST);
         group.reach(verdict == Verdict.FIRST ? Mark.FIRST_BOOT_CONFIRMED : Mark.LATER_BOOT_RECOGNISED);
-        records.put(seat, record(seat).toBuilder().setVerdict(verdict).build());
-        polls.remove(seat);
-        group.startReplica(seat);
+        records.put(replicaId, record(replicaId).toBuilder().setVerdict(verdict).build());
+        polls.remove(replicaId);
+        group.startReplica(replicaId);
     }
 }

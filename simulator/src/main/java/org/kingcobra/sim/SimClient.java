@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -93,7 +93,7 @@ final class SimClient {
     private final GroupWorld world;
     private final Role role;
     private final ClientPace pace;
-    private final SimMischief mischief;
+    private final ByzantineClient mischief;
 
     private final SimEvents events;
     private final ReadAnswers readAnswers = new ReadAnswers();
@@ -121,7 +121,7 @@ final class SimClient {
         this.world = world;
         this.role = role;
         this.pace = pace;
-        this.mischief = new SimMischief(world, role);
+        this.mischief = new ByzantineClient(world, role);
 
         this.events = new SimEvents(world);
         this.turns = world.random("instances of " + role.node());
@@ -387,7 +387,7 @@ final class SimClient {
     }
 
     private void endRead(Reply reply) {
-        reading.filter(read -> !reply.is(HostStatus.RESULT_FORGOTTEN) && !reply.is(HostStatus.CONFLICT))
+        reading.filter(read -> !reply.is(CoreStatus.RESULT_FORGOTTEN) && !reply.is(CoreStatus.CONFLICT))
                 .ifPresent(read ->
                         world.read(new Read(node(), read.sinceMicros(), world.nowMicros(), read.query(), reply)));
         reading = Optional.empty();
@@ -396,7 +396,7 @@ final class SimClient {
     private void send(ByteString envelope) {
         SimMessage request = new SimMessage.Request(envelope);
         if (!mischief.hasVanished()) {
-            configuration().voters().forEach(seat -> world.send(role.node(), seat, request));
+            configuration().voters().forEach(replicaId -> world.send(role.node(), replicaId, request));
         }
     }
 
@@ -458,7 +458,7 @@ final class SimClient {
     }
 
     private void believe(ClientEffect.Answered<Caller> answered) {
-        if (answered.replies().stream().anyMatch(reply -> reply.is(HostStatus.EXPIRED))) {
+        if (answered.replies().stream().anyMatch(reply -> reply.is(CoreStatus.EXPIRED))) {
             isDeaf = true; // a crowd took its place, and it will never know: the shipped client says so by an exception
             turnDishonest();
             return;

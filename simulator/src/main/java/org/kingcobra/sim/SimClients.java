@@ -22,7 +22,7 @@ final class SimClients {
 
     void add(SimGroup group, ClientLoad.ClientPace pace) {
         int number = clients.size();
-        int node = group.seats() + number;
+        int node = group.replicaCount() + number;
         Identity identity = group.parties().client(number);
         RandomStream random = group.random("client " + node);
         Actor actor = group.session().actor(number, random);

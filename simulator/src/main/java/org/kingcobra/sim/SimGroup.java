@@ -8,8 +8,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -52,8 +52,8 @@ final class SimGroup {
     private final List<RandomStream> chances = new ArrayList<>();
     private final List<SimDisk> disks = new ArrayList<>();
     private final SimClients clients = new SimClients();
-    private final FaultySeats faulty =
-            new FaultySeats(seat -> replicas.get(seat).seatedForGood());
+    private final FaultBudget faulty =
+            new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
     private BiConsumer<Integer, SimMessage> afterSending = (from, message) -> {};
     private long highestExecuted;
     private final Marks marks = new Marks();
@@ -70,25 +70,25 @@ final class SimGroup {
         boots = shape.deployment().pollsBoots() ? Optional.of(new SimBoots(this)) : Optional.empty();
         session = shape.workload()
                 .begin(parties.setting(queue::nowMicros, shape.deployment().clockMicros()));
-        for (int seat = 0; seat < shape.replicas(); seat++) {
-            addReplica(seat);
+        for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
+            addReplica(replicaId);
         }
         for (int number = 0; number < shape.workload().size().clients(); number++) {
             clients.add(this, shape.pace());
         }
     }
 
-    private void addReplica(int seat) {
+    private void addReplica(int replicaId) {
         clocks.add(new SimClock(queue));
-        disks.add(boots.isPresent() ? new SimDisk(queue, random("disk " + seat)) : newDisk("disk " + seat));
-        replicas.add(new SimReplica(this, seat, disks.get(seat)));
-        chances.add(RandomStream.named(seed, "replica " + seat));
-        network.attach((from, message) -> replicas.get(seat).offer(() -> receive(from, seat, message)));
+        disks.add(boots.isPresent() ? new SimDisk(queue, random("disk " + replicaId)) : newDisk("disk " + replicaId));
+        replicas.add(new SimReplica(this, replicaId, disks.get(replicaId)));
+        chances.add(RandomStream.named(seed, "replica " + replicaId));
+        network.attach((from, message) -> replicas.get(replicaId).offer(() -> receive(from, replicaId, message)));
     }
 
     /** A second replica for a seat, with the same key and a disk of its own. */
-    SimReplica twin(int seat) {
-        return new SimReplica(this, seat, newDisk("twin disk " + seat));
+    SimReplica twin(int replicaId) {
+        return new SimReplica(this, replicaId, newDisk("twin disk " + replicaId));
     }
 
     SimDisk newDisk(String name) {
@@ -98,55 +98,55 @@ final class SimGroup {
         return disk;
     }
 
-    private void receive(int from, int seat, SimMessage message) {
-        if (!machines.admits(from, seat)) {
+    private void receive(int from, int replicaId, SimMessage message) {
+        if (!machines.admits(from, replicaId)) {
             return;
         }
         if (isFaulty(from)) {
-            log.tell(observer -> observer.heardFromFaulty(nowMicros(), seat, from, message));
+            log.tell(observer -> observer.heardFromFaulty(nowMicros(), replicaId, from, message));
         }
-        replicas.get(seat).receive(from, message);
+        replicas.get(replicaId).receive(from, message);
     }
 
     /** Starts a seat's replica with its folder as it is, as soon as the machine does not stand still. */
-    void startReplica(int seat) {
-        clocks.get(seat).run(() -> guard(seat, replicas.get(seat), replicas.get(seat)::start));
+    void startReplica(int replicaId) {
+        clocks.get(replicaId).run(() -> guard(replicaId, replicas.get(replicaId), replicas.get(replicaId)::start));
     }
 
     /** Lets what sits in a seat do something; an own bug stops it, whatever the caller. */
     @SuppressWarnings("IllegalCatch") // whatever a replica's code throws stops that replica, and is to be replayed
-    void guard(int seat, SimReplica replica, Runnable action) {
+    void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();
         } catch (BrokenInvariantError bug) {
-            stop(seat, replica, String.valueOf(bug.getMessage()));
+            stop(replicaId, replica, String.valueOf(bug.getMessage()));
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
             if (Throwables.getRootCause(bug) instanceof UnfitServicesException unfit) {
-                stopUnfit(seat, replica, unfit);
+                stopUnfit(replicaId, replica, unfit);
             } else {
-                stop(seat, replica, bug.toString());
+                stop(replicaId, replica, bug.toString());
             }
         }
     }
 
     /** An old release may lack a version. Any other misfit shows a change without a version, or services that are not deterministic. */
-    private void stopUnfit(int seat, SimReplica replica, UnfitServicesException unfit) {
-        if (isUpgraded() && unfit.lacksVersion() && !machines.isUpgraded(seat)) {
-            log.tell(observer -> observer.lackedVersion(nowMicros(), seat));
-        } else if (isUpgraded() && !isByzantine(seat)) {
-            violate(Violation.ofUnfitRelease(nowMicros(), seat, replica.executed(), unfit.getMessage()));
-        } else if (!isByzantine(seat)) {
-            violate(new Violation("I1", nowMicros(), seat, replica.executed(), "it stops: " + unfit.getMessage()));
+    private void stopUnfit(int replicaId, SimReplica replica, UnfitServicesException unfit) {
+        if (isUpgraded() && unfit.lacksVersion() && !machines.isUpgraded(replicaId)) {
+            log.tell(observer -> observer.lackedVersion(nowMicros(), replicaId));
+        } else if (isUpgraded() && !isByzantine(replicaId)) {
+            violate(Violation.ofUnfitRelease(nowMicros(), replicaId, replica.executed(), unfit.getMessage()));
+        } else if (!isByzantine(replicaId)) {
+            violate(new Violation("I1", nowMicros(), replicaId, replica.executed(), "it stops: " + unfit.getMessage()));
         }
-        if (replica == replicas.get(seat)) {
-            crash(seat);
+        if (replica == replicas.get(replicaId)) {
+            crash(replicaId);
         }
         replica.crash();
     }
 
-    private void stop(int seat, SimReplica replica, String bug) {
+    private void stop(int replicaId, SimReplica replica, String bug) {
         replica.crash();
-        log.tell(observer -> observer.broken(nowMicros(), seat, bug));
+        log.tell(observer -> observer.broken(nowMicros(), replicaId, bug));
     }
 
     void observe(Observer observer) {
@@ -159,11 +159,11 @@ final class SimGroup {
     }
 
     void start() {
-        for (int seat = 0; seat < shape.replicas(); seat++) {
+        for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
             if (boots.isPresent()) {
-                boots.get().switchOn(seat);
+                boots.get().switchOn(replicaId);
             } else {
-                startReplica(seat);
+                startReplica(replicaId);
             }
         }
         clients.start(this);
@@ -216,25 +216,25 @@ final class SimGroup {
         return network;
     }
 
-    SimReplica replica(int seat) {
-        return replicas.get(seat);
+    SimReplica replica(int replicaId) {
+        return replicas.get(replicaId);
     }
 
-    SimClock clock(int seat) {
-        return clocks.get(seat);
+    SimClock clock(int replicaId) {
+        return clocks.get(replicaId);
     }
 
     /** A number that nobody else knows, for a replica that starts. */
-    long chance(int seat) {
-        return chances.get(seat).nextLong();
+    long chance(int replicaId) {
+        return chances.get(replicaId).nextLong();
     }
 
     Deployment deployment() {
         return shape.deployment();
     }
 
-    SimDisk disk(int seat) {
-        return disks.get(seat);
+    SimDisk disk(int replicaId) {
+        return disks.get(replicaId);
     }
 
     RandomStream random(String name) {
@@ -242,40 +242,40 @@ final class SimGroup {
     }
 
     /** From now on the seat counts against f: nothing is asked of it any more. */
-    void setFaulty(int seat) {
-        faulty.setByzantine(seat);
+    void setFaulty(int replicaId) {
+        faulty.setByzantine(replicaId);
     }
 
     /** The seat counts against f until another incarnation has it for good. */
-    void setAmnesiac(int seat) {
-        faulty.forgets(seat, replicas.get(seat).latestIncarnation());
+    void setAmnesiac(int replicaId) {
+        faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
     }
 
-    void setReplacing(int seat, boolean isSo) {
-        faulty.setReplacing(seat, isSo);
+    void setReplacing(int replicaId, boolean isSo) {
+        faulty.setReplacing(replicaId, isSo);
     }
 
     SimMachines machines() {
         return machines;
     }
 
-    boolean isFaulty(int seat) {
-        return faulty.contains(seat);
+    boolean isFaulty(int replicaId) {
+        return faulty.contains(replicaId);
     }
 
     int faultySeats() {
         return faulty.count(shape.replicas());
     }
 
-    void crash(int seat) {
-        if (!replicas.get(seat).isCrashed()) {
-            replicas.get(seat).crash();
-            disks.get(seat).halt();
-            clocks.get(seat).forget();
-            if (shape.deployment().forgets() && machines.isOn(seat)) {
-                faulty.forgets(seat, replicas.get(seat).latestIncarnation());
+    void crash(int replicaId) {
+        if (!replicas.get(replicaId).isCrashed()) {
+            replicas.get(replicaId).crash();
+            disks.get(replicaId).halt();
+            clocks.get(replicaId).forget();
+            if (shape.deployment().forgets() && machines.isOn(replicaId)) {
+                faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
             }
-            log.crashed(seat);
+            log.crashed(replicaId);
         }
     }
 
@@ -283,32 +283,32 @@ final class SimGroup {
      * Starts a crashed seat with what is on its disk. One that may have forgotten votes counts against f until it is seated anew for
      * good; where the deployment forgets them it does so from its crash on.
      */
-    void restart(int seat, DiskOutcome found) {
-        if (!replicas.get(seat).isCrashed() || !machines.isOn(seat)) {
+    void restart(int replicaId, DiskOutcome found) {
+        if (!replicas.get(replicaId).isCrashed() || !machines.isOn(replicaId)) {
             return;
         }
-        log.restarts(seat, found);
-        found.applyTo(disks.get(seat));
+        log.restarts(replicaId, found);
+        found.applyTo(disks.get(replicaId));
         if (found.forgetsVotes()) {
-            setAmnesiac(seat);
+            setAmnesiac(replicaId);
         }
         if (found.deceives()) {
-            faulty.isDeceived(seat);
+            faulty.isDeceived(replicaId);
         }
         if (found == DiskOutcome.LOST_DIRECTORY) {
-            boots.ifPresent(polled -> polled.loseFolder(seat));
+            boots.ifPresent(polled -> polled.loseFolder(replicaId));
         }
-        boots.ifPresentOrElse(polled -> polled.start(seat), () -> startReplica(seat));
-        log.tell(observer -> observer.restarted(nowMicros(), seat, found));
+        boots.ifPresentOrElse(polled -> polled.start(replicaId), () -> startReplica(replicaId));
+        log.tell(observer -> observer.restarted(nowMicros(), replicaId, found));
     }
 
     /** Whether the seat will never be judged, whatever happens. */
-    boolean isByzantine(int seat) {
-        return faulty.isByzantine(seat);
+    boolean isByzantine(int replicaId) {
+        return faulty.isByzantine(replicaId);
     }
 
-    boolean isAccountable(int seat) {
-        return faulty.isAccountable(seat);
+    boolean isAccountable(int replicaId) {
+        return faulty.isAccountable(replicaId);
     }
 
     List<Violation> violations() {
@@ -371,24 +371,24 @@ final class SimGroup {
         return clients.nodeOf(client);
     }
 
-    int seats() {
+    int replicaCount() {
         return shape.replicas();
     }
 
     /** The release that is installed at a seat. */
-    List<Mount> mounts(int seat) {
-        return isUpgraded() && !machines.isUpgraded(seat) ? session.earlierMounts() : session.mounts();
+    List<Mount> mounts(int replicaId) {
+        return isUpgraded() && !machines.isUpgraded(replicaId) ? session.earlierMounts() : session.mounts();
     }
 
     boolean isUpgraded() {
         return shape.workload().isUpgraded();
     }
 
-    ReplicaHost newHost(List<Mount> mounts) {
+    BatchExecutor newHost(List<Mount> mounts) {
         return isUpgraded()
-                ? ReplicaHost.upgradable(
+                ? BatchExecutor.upgradable(
                         parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys())
-                : new ReplicaHost(
+                : new BatchExecutor(
                         parties.genesis(), parties.envelopes().decided(), mounts, parties.rules(), parties.keys());
     }
 
@@ -421,11 +421,11 @@ final class SimGroup {
         send(from, client, new SimMessage.Answer(reply));
     }
 
-    void executed(int seat, DecidedBatch batch, Execution execution) {
-        if (!faulty.isByzantine(seat)) {
+    void executed(int replicaId, DecidedBatch batch, Execution execution) {
+        if (!faulty.isByzantine(replicaId)) {
             highestExecuted = Math.max(highestExecuted, batch.sequence());
         }
-        log.executed(seat, batch, execution);
+        log.executed(replicaId, batch, execution);
     }
 
     RunLog log() {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -18,43 +18,43 @@ final class SimMachines {
     private final ShellHints hints;
     private final BitSet off = new BitSet();
     private final BitSet upgraded = new BitSet();
-    private final Map<Integer, Map<Integer, SeatHolder>> tables = new TreeMap<>();
+    private final Map<Integer, Map<Integer, Member>> tables = new TreeMap<>();
 
     SimMachines(SimGroup group) {
         this.group = group;
         this.hints = new ShellHints(group);
-        off.set(group.seats() - group.deployment().spareSeats(), group.seats());
+        off.set(group.replicaCount() - group.deployment().spareReplicas(), group.replicaCount());
     }
 
     /** Whether the seat's next start runs the newest release of the services. */
-    boolean isUpgraded(int seat) {
-        return upgraded.get(seat);
+    boolean isUpgraded(int replicaId) {
+        return upgraded.get(replicaId);
     }
 
-    void setUpgraded(int seat, boolean isSo) {
-        upgraded.set(seat, isSo);
+    void setUpgraded(int replicaId, boolean isSo) {
+        upgraded.set(replicaId, isSo);
     }
 
-    boolean isOn(int seat) {
-        return !off.get(seat);
+    boolean isOn(int replicaId) {
+        return !off.get(replicaId);
     }
 
-    void switchOn(int seat, DiskOutcome found) {
-        off.clear(seat);
-        group.restart(seat, found);
+    void switchOn(int replicaId, DiskOutcome found) {
+        off.clear(replicaId);
+        group.restart(replicaId, found);
     }
 
     /** No fault starts the machine again. */
-    void switchOff(int seat) {
-        off.set(seat);
-        group.crash(seat);
+    void switchOff(int replicaId) {
+        off.set(replicaId);
+        group.crash(replicaId);
     }
 
     /** I18: each configuration in a state is proven from the genesis, and no number has two. */
-    void verify(int seat, ConfigurationChain chain) {
+    void verify(int replicaId, ConfigurationChain chain) {
         if (!group.parties().learn(chain)) {
-            group.violate(
-                    new Violation("I18", group.nowMicros(), seat, 0, "the genesis does not lead to " + chain.newest()));
+            group.violate(new Violation(
+                    "I18", group.nowMicros(), replicaId, 0, "the genesis does not lead to " + chain.newest()));
         }
     }
 
@@ -77,49 +77,49 @@ final class SimMachines {
         }
     }
 
-    void configured(int seat, Map<Integer, SeatHolder> peers) {
-        Sets.difference(tables.getOrDefault(seat, Map.of()).keySet(), peers.keySet())
-                .forEach(gone -> group.after(0, () -> closeUnlessKnown(seat, gone)));
-        tables.put(seat, peers);
-        group.clients().forEach(client -> update(client, seat));
+    void configured(int replicaId, Map<Integer, Member> peers) {
+        Sets.difference(tables.getOrDefault(replicaId, Map.of()).keySet(), peers.keySet())
+                .forEach(gone -> group.after(0, () -> closeUnlessKnown(replicaId, gone)));
+        tables.put(replicaId, peers);
+        group.clients().forEach(client -> update(client, replicaId));
     }
 
     /** A transport closes its link to a seat that has left the table, and says so. */
-    private void closeUnlessKnown(int seat, int peer) {
-        if (!tables.getOrDefault(seat, Map.of()).containsKey(peer)) {
-            hints.close(seat, peer);
+    private void closeUnlessKnown(int replicaId, int peer) {
+        if (!tables.getOrDefault(replicaId, Map.of()).containsKey(peer)) {
+            hints.close(replicaId, peer);
         }
     }
 
     /** Whether a message reaches a replica. Each of two replicas must have the other's key in its table. */
-    boolean admits(int from, int seat) {
+    boolean admits(int from, int replicaId) {
         if (!group.deployment().reconfigures()) {
             return true;
         }
         if (!group.isReplica(from)) {
-            update(group.clients().get(from - group.seats()), seat);
+            update(group.clients().get(from - group.replicaCount()), replicaId);
             return true;
         }
-        boolean isLinked = knows(from, seat) && knows(seat, from);
+        boolean isLinked = knows(from, replicaId) && knows(replicaId, from);
         if (!isLinked) {
-            group.replica(seat).learnFrom(group.replica(from));
+            group.replica(replicaId).learnFrom(group.replica(from));
         }
         return isLinked;
     }
 
-    private boolean knows(int seat, int peer) {
-        SeatHolder holder = tables.getOrDefault(seat, Map.of()).get(peer);
+    private boolean knows(int replicaId, int peer) {
+        Member holder = tables.getOrDefault(replicaId, Map.of()).get(peer);
         return holder != null
                 && holder.key().equals(group.parties().replica(peer).id());
     }
 
-    private void update(SimClient client, int seat) {
+    private void update(SimClient client, int replicaId) {
         long known = client.configuration().number();
-        group.replica(seat)
+        group.replica(replicaId)
                 .configurations()
                 .filter(chain -> chain.newest().number() > known)
                 .ifPresent(chain -> group.send(
-                        seat,
+                        replicaId,
                         client.node(),
                         new SimMessage.Transfer(new TransferMessage.FoundLinks(chain.linksAfter(known)))));
     }

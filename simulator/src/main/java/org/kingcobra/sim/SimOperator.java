@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
@@ -33,7 +33,7 @@ final class SimOperator implements Observer, OperatorScript {
     private static final int LOOKS_PER_REPEAT = 5;
 
     /** One step of the script. It is tried until it returns true. */
-    private record Step(String what, Predicate<ReplicaHost> attempt) {}
+    private record Step(String what, Predicate<BatchExecutor> attempt) {}
 
     private final SimGroup group;
     private final RandomStream random;
@@ -56,8 +56,8 @@ final class SimOperator implements Observer, OperatorScript {
     /** Draws the script, which begins while there are faults. */
     void start(long healAtMicros) {
         List<Runnable> script = new ArrayList<>();
-        IntStream.range(first.n(), group.seats()).forEach(seat -> script.add(() -> add(seat)));
-        IntStream.range(first.n(), group.seats()).forEach(unused -> script.add(this::remove));
+        IntStream.range(first.n(), group.replicaCount()).forEach(replicaId -> script.add(() -> add(replicaId)));
+        IntStream.range(first.n(), group.replicaCount()).forEach(unused -> script.add(this::remove));
         script.add(random.below(script.size() + 1), () -> move(random.pick(newest().voters())));
         for (int i = random.below(3); i > 0; i--) {
             script.add(random.below(script.size() + 1), () -> replace(random.pick(newest().voters())));
@@ -81,7 +81,7 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     @Override
-    public void reported(long atMicros, int seat, Evidence evidence) {
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
         int accused = evidence.accused();
         if (isLooking && group.parties().proves(evidence) && convicted.add(accused)) {
             changes.addFirst(() -> {
@@ -98,11 +98,11 @@ final class SimOperator implements Observer, OperatorScript {
 
     private void look() {
         looks++;
-        IntStream.range(0, group.seats())
-                .filter(seat -> !group.isByzantine(seat))
-                .mapToObj(seat -> group.replica(seat).host())
+        IntStream.range(0, group.replicaCount())
+                .filter(replicaId -> !group.isByzantine(replicaId))
+                .mapToObj(replicaId -> group.replica(replicaId).host())
                 .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(ReplicaHost::sequence))
+                .max(Comparator.comparingLong(BatchExecutor::sequence))
                 .filter(host -> host.sequence() >= group.highestExecuted())
                 .ifPresent(this::proceed);
         isLooking = !steps.isEmpty() || !changes.isEmpty();
@@ -113,7 +113,7 @@ final class SimOperator implements Observer, OperatorScript {
         }
     }
 
-    private void proceed(ReplicaHost host) {
+    private void proceed(BatchExecutor host) {
         while (steps.isEmpty() ? !changes.isEmpty() : steps.element().attempt().test(host)) {
             if (steps.poll() == null) {
                 changes.remove().run();
@@ -140,20 +140,20 @@ final class SimOperator implements Observer, OperatorScript {
         }));
     }
 
-    private static boolean isProposed(ReplicaHost host) {
-        return host.configurations().newest().seats().values().stream()
+    private static boolean isProposed(BatchExecutor host) {
+        return host.configurations().newest().members().values().stream()
                 .anyMatch(holder -> host.toEndorse(holder.key()).isPresent());
     }
 
     /** The withdrawal races the consents. If it wins, another change takes the number of the replacement. */
-    private void proposeAndWithdraw(int seat, ClientId key) {
-        Predicate<ReplicaHost> isReplaced =
-                host -> host.configurations().newest().seatOf(key) == seat;
+    private void proposeAndWithdraw(int replicaId, ClientId key) {
+        Predicate<BatchExecutor> isReplaced =
+                host -> host.configurations().newest().replicaIdOf(key) == replicaId;
         steps.add(new Step("the earlier change to end", host -> !isProposed(host)));
         steps.add(new Step("a replacement to be proposed", host -> {
             boolean hasEnded = isProposed(host) || isReplaced.test(host);
             if (!hasEnded) {
-                submit(AuthorityCommands.replace(seat, key, ""), host);
+                submit(AuthorityCommands.replace(replicaId, key, ""), host);
             }
             return hasEnded;
         }));
@@ -166,15 +166,15 @@ final class SimOperator implements Observer, OperatorScript {
             return !host.proposalLacksConsent();
         }));
         command(
-                "seat " + seat + " to move instead",
-                AuthorityCommands.move(seat, "instead:1"),
-                now -> now.seatOf(key) == seat
-                        || now.holder(seat).orElseThrow().address().equals("instead:1"));
+                "seat " + replicaId + " to move instead",
+                AuthorityCommands.move(replicaId, "instead:1"),
+                now -> now.replicaIdOf(key) == replicaId
+                        || now.holder(replicaId).orElseThrow().address().equals("instead:1"));
     }
 
     /** It shares the first client's machine. A spent command may have been refused, so it is signed anew. */
-    private void submit(AuthorityCommands.Command command, ReplicaHost host) {
-        int node = group.seats();
+    private void submit(AuthorityCommands.Command command, BatchExecutor host) {
+        int node = group.replicaCount();
         if (sent.isEmpty() || host.isSpent(sent.get())) {
             Identity authority = group.parties().authority();
             ByteString payload = command.in(host.configurations().newest().number());
@@ -188,23 +188,24 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     /** The machine starts before or after the command. Sometimes the next change does not wait for its promotion. */
-    private void add(int seat) {
-        Runnable start = () -> group.machines().switchOn(seat, DiskOutcome.SYNCED_PREFIX);
+    private void add(int replicaId) {
+        Runnable start = () -> group.machines().switchOn(replicaId, DiskOutcome.SYNCED_PREFIX);
         boolean isEarly = random.below(2) == 0;
         if (isEarly) {
             start.run();
         }
         command(
-                "seat " + seat + " to be added",
-                AuthorityCommands.add(seat, group.parties().replica(seat).id(), "host:" + seat),
-                now -> now.holder(seat).isPresent());
+                "seat " + replicaId + " to be added",
+                AuthorityCommands.add(
+                        replicaId, group.parties().replica(replicaId).id(), "host:" + replicaId),
+                now -> now.holder(replicaId).isPresent());
         if (!isEarly) {
             then(start);
         }
-        if (random.below(2) == 0 || seat == group.seats() - 1) {
+        if (random.below(2) == 0 || replicaId == group.replicaCount() - 1) {
             steps.add(new Step(
                     "learners to vote",
-                    host -> newest().seats().keySet().stream()
+                    host -> newest().members().keySet().stream()
                             .allMatch(each -> group.isByzantine(each) || newest().votes(each))));
         }
     }
@@ -212,50 +213,50 @@ final class SimOperator implements Observer, OperatorScript {
     /** A faulty learner goes first. f+1 seats of the genesis stay, so that a client with the genesis finds the group. */
     private void remove() {
         Configuration now = newest();
-        boolean keepsFirst = now.seats().headMap(first.n()).size() <= first.oneCorrect();
-        int seat = now.seats().keySet().stream()
+        boolean keepsFirst = now.members().headMap(first.n()).size() <= first.oneCorrect();
+        int replicaId = now.members().keySet().stream()
                 .filter(each -> !now.votes(each))
                 .findFirst()
                 .orElseGet(() -> random.pick(List.copyOf(
-                        now.seats().tailMap(keepsFirst ? first.n() : 0).keySet())));
+                        now.members().tailMap(keepsFirst ? first.n() : 0).keySet())));
         command(
-                "seat " + seat + " to be removed",
-                AuthorityCommands.remove(seat, true),
-                next -> next.holder(seat).isEmpty());
+                "seat " + replicaId + " to be removed",
+                AuthorityCommands.remove(replicaId, true),
+                next -> next.holder(replicaId).isEmpty());
     }
 
-    private void move(int seat) {
+    private void move(int replicaId) {
         command(
-                "seat " + seat + " to move",
-                AuthorityCommands.move(seat, "moved:1"),
-                now -> now.holder(seat).orElseThrow().address().equals("moved:1"));
+                "seat " + replicaId + " to move",
+                AuthorityCommands.move(replicaId, "moved:1"),
+                now -> now.holder(replicaId).orElseThrow().address().equals("moved:1"));
     }
 
     /** A seat that is being replaced counts against f. Returns whether the budget allows that. */
-    private boolean replace(int seat) {
-        if (!group.isFaulty(seat) && group.faultySeats() >= first.f()) {
+    private boolean replace(int replicaId) {
+        if (!group.isFaulty(replicaId) && group.faultySeats() >= first.f()) {
             return false;
         }
         Identity next = group.parties().newReplicaKey();
-        group.setReplacing(seat, true);
+        group.setReplacing(replicaId, true);
         if (random.below(2) == 0) {
-            proposeAndWithdraw(seat, next.id());
+            proposeAndWithdraw(replicaId, next.id());
         }
         command(
-                "seat " + seat + " to get a new key",
-                AuthorityCommands.replace(seat, next.id(), ""),
-                now -> now.seatOf(next.id()) == seat);
+                "seat " + replicaId + " to get a new key",
+                AuthorityCommands.replace(replicaId, next.id(), ""),
+                now -> now.replicaIdOf(next.id()) == replicaId);
         steps.add(new Step("a new machine", host -> random.below(4) == 0));
         then(() -> {
-            group.machines().switchOff(seat);
-            group.parties().install(seat, next);
+            group.machines().switchOff(replicaId);
+            group.parties().install(replicaId, next);
             group.machines()
-                    .switchOn(seat, random.pick(List.of(DiskOutcome.LOST_DIRECTORY, DiskOutcome.SYNCED_PREFIX)));
+                    .switchOn(replicaId, random.pick(List.of(DiskOutcome.LOST_DIRECTORY, DiskOutcome.SYNCED_PREFIX)));
         });
         steps.add(new Step(
-                "the new key of seat " + seat + " to vote",
-                host -> group.isByzantine(seat) || group.replica(seat).takesPart()));
-        then(() -> group.setReplacing(seat, false));
+                "the new key of seat " + replicaId + " to vote",
+                host -> group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
+        then(() -> group.setReplacing(replicaId, false));
         return true;
     }
 }

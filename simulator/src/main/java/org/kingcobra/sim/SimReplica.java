@@ -8,9 +8,9 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.Batch;
@@ -45,7 +45,7 @@ final class SimReplica {
     }
 
     private final SimGroup group;
-    private final int seat;
+    private final int replicaId;
     private final SimClock clock;
     private final HostValidation validation;
 
@@ -70,17 +70,17 @@ final class SimReplica {
     private long wakeAtMicros = Long.MAX_VALUE;
 
     /** @param disk where its log is */
-    SimReplica(SimGroup group, int seat, SimDisk disk) {
+    SimReplica(SimGroup group, int replicaId, SimDisk disk) {
         this.disk = disk;
-        this.format = new ReplicaFormat(group, seat);
+        this.format = new ReplicaFormat(group, replicaId);
         this.outbox = format::send;
         this.group = group;
-        this.seat = seat;
-        this.clock = group.clock(seat);
-        this.loop = new SimLoop(clock, group.random("inbox " + seat), new Turns());
+        this.replicaId = replicaId;
+        this.clock = group.clock(replicaId);
+        this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
         this.costs = new CostModel(loop::charge);
-        this.teller = new ClockTeller(group, seat);
-        this.replies = new ReplyRoute(group, seat, teller);
+        this.teller = new ClockTeller(group, replicaId);
+        this.replies = new ReplyRoute(group, replicaId, teller);
         this.validation = new HostValidation(group.parties().envelopes(), () -> node().host());
     }
 
@@ -90,9 +90,9 @@ final class SimReplica {
                 Membership.first(
                         ConfigurationChain.of(group.parties().genesis()),
                         costs.metered(group.parties().keys())),
-                seat,
-                costs.metered(group.parties().replica(seat)));
-        List<Mount> mounts = group.mounts(seat);
+                replicaId,
+                costs.metered(group.parties().replica(replicaId)));
+        List<Mount> mounts = group.mounts(replicaId);
         return new ReplicaConfig(
                 replica,
                 group.settings(),
@@ -102,7 +102,8 @@ final class SimReplica {
     }
 
     private void judged(Batch batch, long sequence, Verdict verdict) {
-        group.tell(watcher -> watcher.judged(new Judged(group.nowMicros(), seat, sequence, batch.digest(), verdict)));
+        group.tell(
+                watcher -> watcher.judged(new Judged(group.nowMicros(), replicaId, sequence, batch.digest(), verdict)));
     }
 
     private ReplicaNode node() {
@@ -131,36 +132,39 @@ final class SimReplica {
 
     /** Starts with what its disk holds; not at all where that has no room for the first record. */
     void start() {
-        if (!group.machines().isOn(seat)) {
+        if (!group.machines().isOn(replicaId)) {
             return;
         }
         costs = new CostModel(loop::charge);
         ReplicaConfig parts = parts();
         LogSettings log =
-                new LogSettings(logOwner(), group.chance(seat), Facts.SEGMENT_BYTES, format.start(), Facts.RING);
-        Digest nonce = Digest.hasher().add(seat).add(group.chance(seat)).digest();
+                new LogSettings(logOwner(), group.chance(replicaId), Facts.SEGMENT_BYTES, format.start(), Facts.RING);
+        Digest nonce =
+                Digest.hasher().add(replicaId).add(group.chance(replicaId)).digest();
         Optional<Boot> start = Boot.from(disk, log, group.deployment().durability(), parts, nonce);
         if (start.isPresent()) {
             runs++;
             latestIncarnation = start.get().incarnation().nonce();
             wakeAtMicros = Long.MAX_VALUE;
             group.tell(watcher ->
-                    watcher.began(group.nowMicros(), seat, start.get().incarnation()));
-            node = Optional.of(new ReplicaNode(parts, new SimReplicaIo(group, this, seat, runs), start.get()));
+                    watcher.began(group.nowMicros(), replicaId, start.get().incarnation()));
+            node = Optional.of(new ReplicaNode(parts, new SimReplicaIo(group, this, replicaId, runs), start.get()));
             isTickDue = false;
             highestAccepted = 0;
             replies.restart();
             happen(ReplicaNode::start);
             tellClockLater(runs);
-            IntStream.range(0, group.seats())
-                    .filter(other -> other != seat) // A new process has new links.
-                    .forEach(other -> group.replica(other).happen((peer, now) -> peer.linked(seat, now)));
-            group.clients().forEach(client -> client.linked(seat));
+            IntStream.range(0, group.replicaCount())
+                    .filter(other -> other != replicaId) // A new process has new links.
+                    .forEach(other -> group.replica(other).happen((peer, now) -> peer.linked(replicaId, now)));
+            group.clients().forEach(client -> client.linked(replicaId));
         }
     }
 
     ByteString logOwner() {
-        return new LogOwner(group.parties().groupId(), seat, group.parties().groupId()).encode();
+        return new LogOwner(
+                        group.parties().groupId(), replicaId, group.parties().groupId())
+                .encode();
     }
 
     /** An input from the shell, with the time of the replica's clock. */
@@ -194,14 +198,14 @@ final class SimReplica {
     }
 
     /** Whether it has noticed that it forgot its votes, and was given a seat since. */
-    boolean isSeatedAnew() {
+    boolean hasRejoined() {
         return node.filter(running -> running.isLaterIncarnation() && running.takesPart())
                 .isPresent();
     }
 
     /** The incarnation that has a seat and is certain to find that on its disk: a seat that a crash takes back is none yet. */
-    Optional<Digest> seatedForGood() {
-        return node.filter(ReplicaNode::isSeatedForGood)
+    Optional<Digest> durableMember() {
+        return node.filter(ReplicaNode::isDurableMember)
                 .filter(ReplicaNode::isAtRest)
                 .map(running -> latestIncarnation);
     }
@@ -212,7 +216,7 @@ final class SimReplica {
     }
 
     /** Its state, unless it has crashed. */
-    Optional<ReplicaHost> host() {
+    Optional<BatchExecutor> host() {
         return node.map(ReplicaNode::host);
     }
 
@@ -255,7 +259,7 @@ final class SimReplica {
 
     @Override
     public String toString() {
-        return node.map(ReplicaNode::toString).orElse("replica " + seat + ", crashed");
+        return node.map(ReplicaNode::toString).orElse("replica " + replicaId + ", crashed");
     }
 
     /** To be called in an {@linkplain #offer input}. */
@@ -268,7 +272,7 @@ final class SimReplica {
         } else if (message instanceof SimMessage.Request request
                 && !replies.router().onRequest(request.bytes())) {
 
-            group.tell(watcher -> watcher.arrived(seat, request.bytes()));
+            group.tell(watcher -> watcher.arrived(replicaId, request.bytes()));
             Admission admission = node().submit(request.bytes(), clock.nowMicros());
             validation
                     .answerToSpent(request.bytes(), admission)
@@ -300,7 +304,7 @@ final class SimReplica {
 
         @Override
         public void guard(Runnable step) {
-            group.guard(seat, SimReplica.this, step);
+            group.guard(replicaId, SimReplica.this, step);
         }
     }
 
@@ -350,7 +354,7 @@ final class SimReplica {
     /** A command of its own reaches it like a client's. */
     void submitOwn(ByteString envelope) {
         happen((running, now) -> {
-            group.tell(watcher -> watcher.arrived(seat, envelope));
+            group.tell(watcher -> watcher.arrived(replicaId, envelope));
             running.submit(envelope, now);
         });
     }
@@ -362,10 +366,10 @@ final class SimReplica {
     /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
     void answersRead(FastRead.ReadMark mark) {
         costs.read(node().host().readSteps());
-        if (!group.isByzantine(seat) && (!takesPart() || mark.accepted() < highestAccepted)) {
+        if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
             group.violate(new Violation(
-                    "I7", group.nowMicros(), seat, 0, "it answers a read with " + mark + ", but " + fault));
+                    "I7", group.nowMicros(), replicaId, 0, "it answers a read with " + mark + ", but " + fault));
         }
     }
 
@@ -400,7 +404,8 @@ final class SimReplica {
     private void reportUsage() {
         if (isUsageDue && syncsInInbox == 0) {
             isUsageDue = false;
-            node.ifPresent(running -> group.tell(watcher -> watcher.held(group.nowMicros(), seat, running.holdings())));
+            node.ifPresent(
+                    running -> group.tell(watcher -> watcher.held(group.nowMicros(), replicaId, running.holdings())));
         }
     }
 }

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
@@ -24,15 +24,15 @@ import org.kingcobra.sim.check.Violation;
 final class SimReplicaIo implements ReplicaIo {
     private final SimGroup group;
     private final SimReplica replica;
-    private final int seat;
+    private final int replicaId;
     private final long run;
     private Optional<SimMessage.Ordering> latest = Optional.empty();
     private boolean hasSynced;
 
-    SimReplicaIo(SimGroup group, SimReplica replica, int seat, long run) {
+    SimReplicaIo(SimGroup group, SimReplica replica, int replicaId, long run) {
         this.group = group;
         this.replica = replica;
-        this.seat = seat;
+        this.replicaId = replicaId;
         this.run = run;
     }
 
@@ -52,11 +52,11 @@ final class SimReplicaIo implements ReplicaIo {
     public void send(int to, Message message) {
         if (isAlive()) {
             if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
-                group.violate(new Violation("I15", group.nowMicros(), seat, 0, "it votes before its first sync"));
+                group.violate(new Violation("I15", group.nowMicros(), replicaId, 0, "it votes before its first sync"));
             }
             if (message instanceof Message.VoteMessage cast
                     && cast.vote().kind() == SignedKind.ACCEPT
-                    && cast.vote().replica() == seat) {
+                    && cast.vote().replica() == replicaId) {
                 replica.accepted(cast.vote().slot().sequence());
             }
             replica.send(to, wrapped(message));
@@ -81,63 +81,63 @@ final class SimReplicaIo implements ReplicaIo {
     @Override
     public void executed(DecidedBatch batch, Execution execution) {
         if (isAlive()) {
-            replica.host().ifPresent(host -> group.machines().verify(seat, host.configurations()));
+            replica.host().ifPresent(host -> group.machines().verify(replicaId, host.configurations()));
             replica.host().ifPresent(host -> group.parties().learn(host.newestMembership()));
             replica.costs().executed(batch.envelopes(), execution);
-            group.executed(seat, batch, execution);
+            group.executed(replicaId, batch, execution);
             replica.answer(batch, execution);
         }
     }
 
     @Override
-    public void restored(ReplicaHost state) {
+    public void restored(BatchExecutor state) {
         if (isAlive()) {
-            group.log().restored(seat, state.sequence(), state.chainHead());
+            group.log().restored(replicaId, state.sequence(), state.chainHead());
         }
     }
 
     @Override
     public void reached(long sequence, Digest state) {
         if (isAlive()) {
-            group.tell(watcher -> watcher.summarised(group.nowMicros(), seat, sequence, state));
+            group.tell(watcher -> watcher.summarised(group.nowMicros(), replicaId, sequence, state));
         }
     }
 
     @Override
     public void stable(long sequence) {
         if (isAlive()) {
-            group.tell(watcher -> watcher.stabilised(group.nowMicros(), seat, sequence));
+            group.tell(watcher -> watcher.stabilised(group.nowMicros(), replicaId, sequence));
         }
     }
 
     @Override
     public void report(Evidence evidence) {
         if (isAlive()) {
-            group.log().reported(seat, evidence);
+            group.log().reported(replicaId, evidence);
         }
     }
 
     @Override
     public void suspect(int replica, String why) {
         if (isAlive()) {
-            group.tell(watcher -> watcher.suspected(group.nowMicros(), seat, replica, why));
+            group.tell(watcher -> watcher.suspected(group.nowMicros(), replicaId, replica, why));
         }
     }
 
     @Override
     public void diverged(long sequence) {
         if (isAlive()) {
-            group.tell(watcher -> watcher.diverged(group.nowMicros(), seat, sequence));
+            group.tell(watcher -> watcher.diverged(group.nowMicros(), replicaId, sequence));
         }
     }
 
     @Override
     public void rejoin(ByteString command, long operation) {
         ByteString envelope = new EnvelopeSigner(
-                        group.parties().groupId(), group.parties().replica(seat))
+                        group.parties().groupId(), group.parties().replica(replicaId))
                 .sign(operation, operation, List.of(new RequestedOperation(HostCommands.TAG, command)));
         if (isAlive()) {
-            group.broadcast(seat, new SimMessage.Request(envelope));
+            group.broadcast(replicaId, new SimMessage.Request(envelope));
             if (group.deployment().reconfigures() || group.isUpgraded() || replica.takesPart()) {
                 replica.submitOwn(envelope);
             }
@@ -145,10 +145,10 @@ final class SimReplicaIo implements ReplicaIo {
     }
 
     @Override
-    public void configured(ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
+    public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
         if (isAlive()) {
-            group.machines().verifyLearnt(seat, chain);
-            group.machines().configured(seat, peers);
+            group.machines().verifyLearnt(replicaId, chain);
+            group.machines().configured(replicaId, peers);
         }
     }
 
@@ -156,7 +156,7 @@ final class SimReplicaIo implements ReplicaIo {
     public void retired() {
         group.after(0, () -> {
             if (isAlive()) {
-                group.machines().switchOff(seat);
+                group.machines().switchOff(replicaId);
             }
         });
     }

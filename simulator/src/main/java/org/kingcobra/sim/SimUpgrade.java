@@ -13,10 +13,10 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
@@ -38,7 +38,7 @@ final class SimUpgrade implements Observer, OperatorScript {
     private static final int CLAIMED_VERSION_MAX = 3;
 
     /** One step of the script. It is tried until it returns true. */
-    private record Step(String what, Predicate<ReplicaHost> attempt) {}
+    private record Step(String what, Predicate<BatchExecutor> attempt) {}
 
     private final SimGroup group;
     private final RandomStream random;
@@ -65,11 +65,12 @@ final class SimUpgrade implements Observer, OperatorScript {
     void start(long faultsEndMicros) {
         healAtMicros = faultsEndMicros;
         List<Integer> seats = new ArrayList<>();
-        IntStream.range(0, group.seats()).forEach(seat -> seats.add(random.below(seats.size() + 1), seat));
+        IntStream.range(0, group.replicaCount())
+                .forEach(replicaId -> seats.add(random.below(seats.size() + 1), replicaId));
         boolean mayStop = !group.deployment().forgets(); // A replica that stops must not cost the group its votes.
         int rolledBack = mayStop && random.below(2) == 0 ? random.below(seats.size()) : -1;
         boolean ordersEarly = mayStop && random.below(3) == 0;
-        steps.add(new Step("the first services", ReplicaHost::hasServices));
+        steps.add(new Step("the first services", BatchExecutor::hasServices));
         for (int i = 0; i < seats.size(); i++) {
             if (ordersEarly && i == seats.size() - 1) {
                 steps.add(new Step("an early order", this::order));
@@ -79,44 +80,45 @@ final class SimUpgrade implements Observer, OperatorScript {
                 install(seats.get(random.below(i + 1)), false);
             }
         }
-        seats.forEach(seat -> install(seat, true));
+        seats.forEach(replicaId -> install(replicaId, true));
         steps.add(
                 new Step("the new versions to be in force", host -> isComplete(host) || (isHeldUp() && !order(host))));
         lookLater();
     }
 
-    private void install(int seat, boolean isNew) {
+    private void install(int replicaId, boolean isNew) {
         steps.add(new Step(
-                "replica " + seat + " to get the " + (isNew ? "new" : "old") + " release",
-                host -> tryInstall(seat, isNew)));
+                "replica " + replicaId + " to get the " + (isNew ? "new" : "old") + " release",
+                host -> tryInstall(replicaId, isNew)));
     }
 
     /** If a restart costs the votes, it waits for the fault budget. If that stays used up, the replica keeps its release. */
-    private boolean tryInstall(int seat, boolean isNew) {
+    private boolean tryInstall(int replicaId, boolean isNew) {
         int f = group.parties().genesis().size().f();
-        boolean runs = !group.replica(seat).isCrashed();
-        if (group.machines().isUpgraded(seat) == isNew) {
+        boolean runs = !group.replica(replicaId).isCrashed();
+        if (group.machines().isUpgraded(replicaId) == isNew) {
             return true;
-        } else if (runs && group.deployment().forgets() && !group.isFaulty(seat) && group.faultySeats() >= f) {
+        } else if (runs && group.deployment().forgets() && !group.isFaulty(replicaId) && group.faultySeats() >= f) {
             return group.nowMicros() >= healAtMicros && ++looksWithoutBudget > LOOKS_WITHOUT_BUDGET_MAX;
         }
-        group.machines().setUpgraded(seat, isNew);
-        everUpgraded.set(seat);
+        group.machines().setUpgraded(replicaId, isNew);
+        everUpgraded.set(replicaId);
         if (!isNew) {
             group.reach(Mark.RELEASE_ROLLED_BACK);
         }
         if (runs) {
-            group.crash(seat);
-            hints.crashed(seat);
+            group.crash(replicaId);
+            hints.crashed(replicaId);
         }
-        if (runs || stopped.get(seat)) {
+        if (runs || stopped.get(replicaId)) {
             group.after(
-                    random.exponential(1 + healAtMicros / 100), () -> group.restart(seat, DiskOutcome.SYNCED_PREFIX));
+                    random.exponential(1 + healAtMicros / 100),
+                    () -> group.restart(replicaId, DiskOutcome.SYNCED_PREFIX));
         }
         return true;
     }
 
-    private boolean isComplete(ReplicaHost host) {
+    private boolean isComplete(BatchExecutor host) {
         return host.services().stream()
                         .filter(service -> service.versionInForce() == service.newestVersion())
                         .count()
@@ -124,16 +126,17 @@ final class SimUpgrade implements Observer, OperatorScript {
     }
 
     private boolean isHeldUp() {
-        return IntStream.range(0, group.seats())
-                .anyMatch(seat -> group.isByzantine(seat) || !group.machines().isUpgraded(seat));
+        return IntStream.range(0, group.replicaCount())
+                .anyMatch(replicaId ->
+                        group.isByzantine(replicaId) || !group.machines().isUpgraded(replicaId));
     }
 
     /** Orders every switch, unless a correct replica would stop and lose its votes. Returns whether it did. */
-    private boolean order(ReplicaHost host) {
+    private boolean order(BatchExecutor host) {
         if (group.deployment().forgets()
-                && IntStream.range(0, group.seats())
-                        .anyMatch(seat ->
-                                !group.isByzantine(seat) && !group.machines().isUpgraded(seat))) {
+                && IntStream.range(0, group.replicaCount())
+                        .anyMatch(replicaId -> !group.isByzantine(replicaId)
+                                && !group.machines().isUpgraded(replicaId))) {
             return false;
         }
         hasOrdered = true;
@@ -146,7 +149,7 @@ final class SimUpgrade implements Observer, OperatorScript {
                                 .in(host.configurations().newest().number())))
                 .toList();
         ByteString bytes = new EnvelopeSigner(group.parties().groupId(), authority).sign(operation, operation, orders);
-        int node = group.seats();
+        int node = group.replicaCount();
         group.tell(watcher -> watcher.asked(new Check.Signed(
                 group.nowMicros(),
                 node,
@@ -158,26 +161,28 @@ final class SimUpgrade implements Observer, OperatorScript {
 
     private void lookLater() {
         long delayMicros = group.nowMicros() < healAtMicros
-                ? random.exponential(1 + healAtMicros / (3L * group.seats()))
+                ? random.exponential(1 + healAtMicros / (3L * group.replicaCount()))
                 : group.settings().leaderTimeoutMicros() / LOOKS_PER_TIMEOUT;
         group.after(delayMicros, this::look);
     }
 
     private void look() {
-        IntStream.range(0, group.seats())
-                .filter(seat -> !group.isByzantine(seat))
-                .mapToObj(seat -> group.replica(seat).host())
+        IntStream.range(0, group.replicaCount())
+                .filter(replicaId -> !group.isByzantine(replicaId))
+                .mapToObj(replicaId -> group.replica(replicaId).host())
                 .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(ReplicaHost::sequence))
+                .max(Comparator.comparingLong(BatchExecutor::sequence))
                 .ifPresent(this::proceed);
         if (!steps.isEmpty()) {
             lookLater();
         }
     }
 
-    private void proceed(ReplicaHost host) {
+    private void proceed(BatchExecutor host) {
         if (group.nowMicros() < healAtMicros) {
-            IntStream.range(0, group.seats()).filter(group::isByzantine).forEach(seat -> announceFalsely(seat, host));
+            IntStream.range(0, group.replicaCount())
+                    .filter(group::isByzantine)
+                    .forEach(replicaId -> announceFalsely(replicaId, host));
         }
         if (steps.element().attempt().test(host)) {
             steps.remove();
@@ -186,7 +191,7 @@ final class SimUpgrade implements Observer, OperatorScript {
     }
 
     /** It claims drawn versions of some services, which its code may lack. */
-    private void announceFalsely(int seat, ReplicaHost host) {
+    private void announceFalsely(int replicaId, BatchExecutor host) {
         List<Mount> claimed = group.session().mounts().stream()
                 .filter(mount -> random.below(4) > 0)
                 .map(mount -> {
@@ -194,32 +199,32 @@ final class SimUpgrade implements Observer, OperatorScript {
                     return mount.withVersions(1 + random.below(newest), newest);
                 })
                 .toList();
-        Identity key = group.parties().replica(seat);
+        Identity key = group.parties().replica(replicaId);
         long number = host.firstFreeOperation(key.id());
         RequestedOperation announcement =
                 new RequestedOperation(HostCommands.TAG, group.newHost(claimed).announcement());
         group.broadcast(
-                seat,
+                replicaId,
                 new SimMessage.Request(new EnvelopeSigner(group.parties().groupId(), key)
                         .sign(number, number, List.of(announcement))));
     }
 
     @Override
-    public void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {
-        if (group.isByzantine(seat)) {
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+        if (group.isByzantine(replicaId)) {
             return;
         }
-        ReplicaHost host = group.replica(seat).host().orElseThrow();
+        BatchExecutor host = group.replica(replicaId).host().orElseThrow();
         for (ServiceStatus service : host.switched()) {
             if (first.stream()
                     .noneMatch(old -> old.tag() == service.tag() && old.newestVersion() >= service.versionInForce())) {
                 hasSwitched = true;
-                judge(seat, batch.sequence(), host.configuration(), service);
+                judge(replicaId, batch.sequence(), host.configuration(), service);
             }
         }
     }
 
-    private void judge(int seat, long sequence, Configuration configuration, ServiceStatus service) {
+    private void judge(int replicaId, long sequence, Configuration configuration, ServiceStatus service) {
         long able = configuration.voters().stream()
                 .filter(voter -> everUpgraded.get(voter) || group.isByzantine(voter))
                 .count();
@@ -231,7 +236,7 @@ final class SimUpgrade implements Observer, OperatorScript {
             group.violate(new Violation(
                     "I22",
                     group.nowMicros(),
-                    seat,
+                    replicaId,
                     sequence,
                     service.name() + " switches to version " + service.versionInForce() + " although " + able
                             + " voters can have announced it, and " + needed + " must"));
@@ -239,17 +244,21 @@ final class SimUpgrade implements Observer, OperatorScript {
     }
 
     @Override
-    public void lackedVersion(long atMicros, int seat) {
-        stopped.set(seat);
+    public void lackedVersion(long atMicros, int replicaId) {
+        stopped.set(replicaId);
         group.reach(Mark.STOPPED_WITHOUT_VERSION);
     }
 
     /** To be called when the run is over. */
     void end() {
         stopped.stream()
-                .filter(seat -> !hasSwitched && !group.isByzantine(seat))
-                .forEach(seat -> group.violate(new Violation(
-                        "I22", group.nowMicros(), seat, 0, "it has stopped for a version that never came into force")));
+                .filter(replicaId -> !hasSwitched && !group.isByzantine(replicaId))
+                .forEach(replicaId -> group.violate(new Violation(
+                        "I22",
+                        group.nowMicros(),
+                        replicaId,
+                        0,
+                        "it has stopped for a version that never came into force")));
     }
 
     @Override

@@ -73,8 +73,8 @@ public final class Simulation {
     }
 
     /** Makes the last seats of a scenario spare. The group then grows by them and shrinks again. */
-    public static Scenario reconfiguring(Scenario scenario, int spareSeats) {
-        return scenario.with(scenario.deployment().withSpareSeats(spareSeats));
+    public static Scenario reconfiguring(Scenario scenario, int spareReplicas) {
+        return scenario.with(scenario.deployment().withSpareReplicas(spareReplicas));
     }
 
     /** Mostly as in production; clocks that are told cost messages, and real signatures cost time, so most runs have none. */
@@ -135,7 +135,7 @@ public final class Simulation {
         FaultInjector injector = new FaultInjector(group, scenario.beyondBudget());
         injector.schedule(scenario.plan().faults());
         SimOperator operator = new SimOperator(group);
-        if (scenario.deployment().spareSeats() > 0) {
+        if (scenario.deployment().spareReplicas() > 0) {
             group.observe(operator);
             operator.start(scenario.healAtMicros());
         }
@@ -163,8 +163,8 @@ public final class Simulation {
         }
         checks.end();
         upgrade.ifPresent(SimUpgrade::end);
-        for (int seat = 0; seat < group.seats(); seat++) {
-            if (group.replica(seat).isSeatedAnew()) {
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            if (group.replica(replicaId).hasRejoined()) {
                 group.reach(Mark.MEMBERSHIP_CHANGED);
             }
         }
@@ -217,9 +217,14 @@ public final class Simulation {
     }
 
     /** Byzantine and removed replicas need not converge. */
-    private static boolean isExcused(SimGroup group, int seat) {
-        return group.isByzantine(seat)
-                || group.parties().membership().chain().newest().holder(seat).isEmpty();
+    private static boolean isExcused(SimGroup group, int replicaId) {
+        return group.isByzantine(replicaId)
+                || group.parties()
+                        .membership()
+                        .chain()
+                        .newest()
+                        .holder(replicaId)
+                        .isEmpty();
     }
 
     private static void converge(SimGroup group, long deadline) {
@@ -230,12 +235,12 @@ public final class Simulation {
 
     private static String standing(SimGroup group) {
         List<String> standing = new ArrayList<>();
-        for (int seat = 0; seat < group.seats(); seat++) {
-            if (isExcused(group, seat)) {
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            if (isExcused(group, replicaId)) {
                 continue;
             }
-            SimReplica replica = group.replica(seat);
-            standing.add("replica " + seat + (replica.takesPart() ? "" : " takes no part,")
+            SimReplica replica = group.replica(replicaId);
+            standing.add("replica " + replicaId + (replica.takesPart() ? "" : " takes no part,")
                     + (replica.hasArchive() ? "" : " lacks archive files,") + " has executed " + replica.executed()
                     + ", head " + replica.chainHead().abbreviated());
         }
@@ -245,9 +250,9 @@ public final class Simulation {
     /** Whether all correct replicas take part, have their archive and have executed the same, and all that any of them ever has. */
     private static boolean hasConverged(SimGroup group) {
         Optional<SimReplica> first = Optional.empty();
-        for (int seat = 0; seat < group.seats(); seat++) {
-            SimReplica replica = group.replica(seat);
-            if (isExcused(group, seat)) {
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            SimReplica replica = group.replica(replicaId);
+            if (isExcused(group, replicaId)) {
                 continue;
             }
             if (first.isEmpty()) {
@@ -268,10 +273,10 @@ public final class Simulation {
         marks.reach(Mark.MESSAGE_LOST, group.network().lost());
         marks.reach(Mark.MESSAGE_DUPLICATED, group.network().duplicated());
         marks.reach(Mark.MESSAGE_CORRUPTED, group.network().corrupted());
-        for (int seat = 0; seat < group.seats(); seat++) {
-            marks.reach(Mark.DISK_FAILED, group.disk(seat).failures());
-            marks.reach(Mark.DISK_SLOW, group.disk(seat).delays());
-            marks.reach(Mark.DISK_FULL, group.disk(seat).refusals());
+        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
+            marks.reach(Mark.DISK_FAILED, group.disk(replicaId).failures());
+            marks.reach(Mark.DISK_SLOW, group.disk(replicaId).delays());
+            marks.reach(Mark.DISK_FULL, group.disk(replicaId).refusals());
         }
         return new SimReport(
                 scenario,

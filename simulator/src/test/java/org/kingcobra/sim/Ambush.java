@@ -36,7 +36,7 @@ public final class Ambush implements Observer {
     }
 
     private final SimGroup group;
-    private final int seat;
+    private final int replicaId;
     private final Step step;
     private final int copies;
     private Runnable consequence = () -> {};
@@ -44,15 +44,15 @@ public final class Ambush implements Observer {
     private int seen;
     private boolean sprung;
 
-    Ambush(SimGroup group, int seat, Step step, int copies) {
+    Ambush(SimGroup group, int replicaId, Step step, int copies) {
         this.group = group;
-        this.seat = seat;
+        this.replicaId = replicaId;
         this.step = step;
         this.copies = copies;
     }
 
-    int seat() {
-        return seat;
+    int replicaId() {
+        return replicaId;
     }
 
     void then(Runnable next) {
@@ -81,17 +81,17 @@ public final class Ambush implements Observer {
     }
 
     private boolean isStep(int from, int to, Message message) {
-        boolean isMine = from == seat;
+        boolean isMine = from == replicaId;
         return switch (step) {
-            case PROPOSE -> isMine && message instanceof Message.Propose && leader == seat;
-            case WRITE -> isMine && leader == seat && isVote(message, SignedKind.WRITE);
-            case ACCEPT -> isMine && leader == seat && isVote(message, SignedKind.ACCEPT);
-            case CHECKPOINT -> isMine && leader == seat && message instanceof Message.Checkpoint;
+            case PROPOSE -> isMine && message instanceof Message.Propose && leader == replicaId;
+            case WRITE -> isMine && leader == replicaId && isVote(message, SignedKind.WRITE);
+            case ACCEPT -> isMine && leader == replicaId && isVote(message, SignedKind.ACCEPT);
+            case CHECKPOINT -> isMine && leader == replicaId && message instanceof Message.Checkpoint;
             case STOP ->
                 isMine
                         && message instanceof Message.Stop stop
                         && leads(stop.vote().slot().regency());
-            case STOP_DATA -> to == seat && message instanceof Message.StopData;
+            case STOP_DATA -> to == replicaId && message instanceof Message.StopData;
             case SYNC ->
                 isMine
                         && message instanceof Message.Sync sync
@@ -105,15 +105,15 @@ public final class Ambush implements Observer {
     }
 
     private boolean leads(long regency) {
-        return regency % group.seats() == seat;
+        return regency % group.replicaCount() == replicaId;
     }
 
     /** The message in hand is the last that leaves it, or, where nobody is to hear of it, does not. */
     private void told() {
         seen++;
         if (copies == 0) {
-            group.network().tap(seat, new Nothing());
-            group.after(0, () -> group.network().untap(seat));
+            group.network().tap(replicaId, new Nothing());
+            group.after(0, () -> group.network().untap(replicaId));
         }
         if (seen >= copies) {
             spring();
@@ -122,22 +122,22 @@ public final class Ambush implements Observer {
 
     private void spring() {
         sprung = true;
-        group.crash(seat);
+        group.crash(replicaId);
         consequence.run();
     }
 
     @Override
     public void executed(long atMicros, int of, DecidedBatch batch, Execution execution) {
-        springIf(step == Step.EXECUTION && of == seat);
+        springIf(step == Step.EXECUTION && of == replicaId);
     }
 
     @Override
     public void stabilised(long atMicros, int of, long sequence) {
-        springIf(step == Step.STABLE && of == seat);
+        springIf(step == Step.STABLE && of == replicaId);
     }
 
     private void springIf(boolean isStep) {
-        if (isStep && !sprung && leader == seat) {
+        if (isStep && !sprung && leader == replicaId) {
             spring();
         }
     }

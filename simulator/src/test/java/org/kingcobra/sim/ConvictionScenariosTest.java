@@ -33,7 +33,7 @@ class ConvictionScenariosTest {
                 voters + standbys,
                 seed,
                 "counter",
-                Stage.SETTINGS,
+                TestCluster.SETTINGS,
                 new ClientLoad(3, 30, 2, 100_000),
                 HEAL_MICROS,
                 false,
@@ -55,7 +55,7 @@ class ConvictionScenariosTest {
     @ParameterizedTest
     @EnumSource(names = {"EQUIVOCATOR", "RECANTING", "FORGER", "DOUBLE_VOTER", "FALSE_REPLIES"})
     void eachProvableBehaviourEndsInAReplacedSeatWhileClientsWork(Behaviour behaviour) {
-        for (int seed = 0; seed < Stage.seeds(2); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(2); seed++) {
             Scenario scenario = scenario(4, 1, seed, List.of(new Fault.Byzantine(0, THROUGHOUT, behaviour)));
             assertTrue(run(scenario).marks().has(Mark.STANDBY_TOOK_OVER), scenario::toString);
         }

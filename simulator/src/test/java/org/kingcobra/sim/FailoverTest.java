@@ -71,17 +71,17 @@ class FailoverTest {
         }
 
         @Override
-        public void restored(long atMicros, int seat, long sequence, Digest chainHead) {
+        public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
             restores++;
         }
 
-        void kill(int seat) {
-            group.crash(seat);
-            hints.closeLinksOf(seat);
+        void kill(int replicaId) {
+            group.crash(replicaId);
+            hints.closeLinksOf(replicaId);
         }
 
         void finish() {
-            assertTrue(group.run(Stage.FOREVER_MICROS), group::toString);
+            assertTrue(group.run(TestCluster.FOREVER_MICROS), group::toString);
             assertEquals(List.of(), checks.found());
         }
 
@@ -178,9 +178,10 @@ class FailoverTest {
     @Test
     void faultyReplicasAloneCannotDeposeALeader() {
         Run run = new Run(1, 7, FAST, 20);
-        for (int seat : List.of(5, 6)) {
-            run.group.setFaulty(seat);
-            run.group.after(1, () -> run.group.broadcast(seat, new SimMessage.Ordering(new Message.Suspect(0, 9))));
+        for (int replicaId : List.of(5, 6)) {
+            run.group.setFaulty(replicaId);
+            run.group.after(
+                    1, () -> run.group.broadcast(replicaId, new SimMessage.Ordering(new Message.Suspect(0, 9))));
         }
         run.finish();
         assertEquals(0, run.regency());
@@ -221,13 +222,13 @@ class FailoverTest {
     /** A rejoin begins a membership, into which the regency is carried. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aWipedReplicaRejoinsWithoutAPause(int seat) {
-        Run run = new Run(seat, 4, FAST, 400);
-        run.group.after(FAULT_MICROS, () -> run.kill(seat));
-        run.group.after(3 * FAULT_MICROS, () -> run.group.restart(seat, DiskOutcome.LOST_DIRECTORY));
+    void aWipedReplicaRejoinsWithoutAPause(int replicaId) {
+        Run run = new Run(replicaId, 4, FAST, 400);
+        run.group.after(FAULT_MICROS, () -> run.kill(replicaId));
+        run.group.after(3 * FAULT_MICROS, () -> run.group.restart(replicaId, DiskOutcome.LOST_DIRECTORY));
         run.finish();
-        System.out.println("wiped " + seat + ": longest pause " + run.pauseMicros / 1_000 + " ms");
-        assertTrue(run.group.replica(seat).isSeatedAnew(), run.group::toString);
+        System.out.println("wiped " + replicaId + ": longest pause " + run.pauseMicros / 1_000 + " ms");
+        assertTrue(run.group.replica(replicaId).hasRejoined(), run.group::toString);
         assertTrue(run.pauseMicros < 25_000);
     }
 

@@ -50,7 +50,7 @@ class ForkAuditTest {
 
     @Test
     void auditNamesTheFaultyReplicasOfEachFork() throws IOException {
-        auditForks(Math.max(6, Stage.seeds(50)));
+        auditForks(Math.max(6, TestCluster.seeds(50)));
     }
 
     @Test
@@ -65,7 +65,7 @@ class ForkAuditTest {
     @Test
     @Tag("full")
     void auditNamesNoHonestReplicaThatLostItsFolderDuringAFork() throws IOException {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + Stage.seeds(20); seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + TestCluster.seeds(20); seed++) {
             audit(seed, new ForkSchedule(seed, seed % 2 == 0 ? 4 : 7).play(/* losesDisks= */ true));
         }
     }
@@ -92,7 +92,7 @@ class ForkAuditTest {
     private void countFork(ForkSchedule run, ForkAudit audit) {
         List<ForkAudit.Branch> branches = audit.forks().get(0).branches();
         countIf(true, "forks");
-        countIf(true, "forks of " + run.faulty.size() + " faulty among " + run.group.seats());
+        countIf(true, "forks of " + run.faulty.size() + " faulty among " + run.group.replicaCount());
         countIf(branches.get(0).regency() != branches.get(1).regency(), "forks across regencies");
         countIf(
                 audit.faulty().stream().anyMatch(named -> named.fault().kind() == ReplicaFault.Kind.HID_A_LOCK),
@@ -137,18 +137,18 @@ class ForkAuditTest {
     private static List<Path> folders(Path all, ForkSchedule run) throws IOException {
         RandomStream random = run.group.random("folders");
         List<Path> folders = new ArrayList<>();
-        for (int seat : run.faulty) {
+        for (int replicaId : run.faulty) {
             int choice = random.below(4);
             if (choice == 0) {
-                folders.add(copy(forgeries(run, seat), all.resolve("forged-" + seat)));
+                folders.add(copy(forgeries(run, replicaId), all.resolve("forged-" + replicaId)));
             } else if (choice == 1) {
-                SimDisk disk = random.pick(run.disks(seat));
+                SimDisk disk = random.pick(run.disks(replicaId));
                 IntStream.range(0, 20).forEach(flip -> disk.rot());
-                folders.add(copy(disk, all.resolve("damaged-" + seat)));
+                folders.add(copy(disk, all.resolve("damaged-" + replicaId)));
             }
         }
-        for (int seat : run.honest) {
-            folders.add(copy(run.disks(seat).get(0), all.resolve("replica-" + seat)));
+        for (int replicaId : run.honest) {
+            folders.add(copy(run.disks(replicaId).get(0), all.resolve("replica-" + replicaId)));
         }
         return folders;
     }
@@ -162,16 +162,17 @@ class ForkAuditTest {
     }
 
     /** Decisions, locks and empty STOPDATAs in the names of all replicas. No signature is valid, so they convict nobody. */
-    private static SimDisk forgeries(ForkSchedule run, int seat) {
+    private static SimDisk forgeries(ForkSchedule run, int replicaId) {
         Digest group = run.group.parties().groupId();
-        SimDisk disk = run.group.newDisk("forged disk " + seat);
+        SimDisk disk = run.group.newDisk("forged disk " + replicaId);
         ReplicaLog log = ReplicaLog.open(
                         disk,
-                        new ReplicaLog.LogSettings(new LogOwner(group, seat, group).encode(), 1, Facts.SEGMENT_BYTES))
+                        new ReplicaLog.LogSettings(
+                                new LogOwner(group, replicaId, group).encode(), 1, Facts.SEGMENT_BYTES))
                 .log();
         log.beginIncarnation(ByteString.EMPTY, Durability.DURABLE);
         ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), List.of()));
-        List<Vote> stopData = forged(run, seat, SignedKind.STOP_DATA, new Slot(0, 9, 0), Digest.of(body));
+        List<Vote> stopData = forged(run, replicaId, SignedKind.STOP_DATA, new Slot(0, 9, 0), Digest.of(body));
         log.append(new LogRecord.Entered(new Message.Sync(
                 stopData.get(0),
                 stopData.stream()
@@ -179,9 +180,9 @@ class ForkAuditTest {
                         .toList())));
         for (long sequence = 1; sequence <= 20; sequence++) {
             Slot slot = new Slot(0, sequence % 2, sequence);
-            List<Vote> accepts = forged(run, seat, SignedKind.ACCEPT, slot, group);
+            List<Vote> accepts = forged(run, replicaId, SignedKind.ACCEPT, slot, group);
             log.append(new LogRecord.Accepted(
-                    accepts.get(0), Certificate.of(forged(run, seat, SignedKind.WRITE, slot, group))));
+                    accepts.get(0), Certificate.of(forged(run, replicaId, SignedKind.WRITE, slot, group))));
             log.append(new LogRecord.Decided(Certificate.of(accepts), Optional.empty()));
         }
         return disk;
@@ -189,7 +190,7 @@ class ForkAuditTest {
 
     private static List<Vote> forged(ForkSchedule run, int forger, SignedKind kind, Slot slot, Digest digest) {
         ByteString signature = run.group.parties().replica(forger).sign(digest);
-        return IntStream.range(0, run.group.seats())
+        return IntStream.range(0, run.group.replicaCount())
                 .mapToObj(name -> new Vote(kind, slot, digest, name, signature))
                 .toList();
     }

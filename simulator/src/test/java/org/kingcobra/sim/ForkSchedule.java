@@ -41,14 +41,14 @@ final class ForkSchedule {
 
     /** One process. A faulty seat has two. */
     private static final class Node {
-        private final int seat;
+        private final int replicaId;
         private final SimReplica replica;
         private final SimDisk disk;
         private final boolean isSecond;
         private int side;
 
-        Node(int seat, SimReplica replica, SimDisk disk, boolean isSecond) {
-            this.seat = seat;
+        Node(int replicaId, SimReplica replica, SimDisk disk, boolean isSecond) {
+            this.replicaId = replicaId;
             this.replica = replica;
             this.disk = disk;
             this.isSecond = isSecond;
@@ -67,7 +67,7 @@ final class ForkSchedule {
 
     private final RandomStream random;
     private final List<Node> nodes = new ArrayList<>();
-    private final SignedVotes signed = new SignedVotes(seat -> !faulty.contains(seat), violations::add);
+    private final SignedVotes signed = new SignedVotes(replicaId -> !faulty.contains(replicaId), violations::add);
 
     /** The batches that honest replicas have executed, by sequence and seat. */
     private final Table<Long, Integer, Set<List<Digest>>> executed = HashBasedTable.create();
@@ -78,29 +78,30 @@ final class ForkSchedule {
         random = RandomStream.named(seed, "fork");
         NumberedOperations workload = new NumberedOperations(replicas, 4, 12 + random.below(20));
         group = new SimGroup(
-                seed, new SimGroup.Shape(replicas, workload, ClientPace.of(0, Stage.SETTINGS), Stage.SETTINGS));
+                seed,
+                new SimGroup.Shape(replicas, workload, ClientPace.of(0, TestCluster.SETTINGS), TestCluster.SETTINGS));
         int count = f() + 1 + random.below(f());
         while (faulty.size() < count) {
             faulty.add(random.below(replicas));
         }
         honest = IntStream.range(0, replicas)
-                .filter(seat -> !faulty.contains(seat))
+                .filter(replicaId -> !faulty.contains(replicaId))
                 .boxed()
                 .toList();
-        for (int seat = 0; seat < replicas; seat++) {
-            add(new Node(seat, group.replica(seat), group.disk(seat), false));
-            group.network().tap(seat, new ClientLinks(seat));
+        for (int replicaId = 0; replicaId < replicas; replicaId++) {
+            add(new Node(replicaId, group.replica(replicaId), group.disk(replicaId), false));
+            group.network().tap(replicaId, new ClientLinks(replicaId));
         }
-        for (int seat : faulty) {
-            group.setFaulty(seat);
-            SimDisk disk = group.newDisk("second disk " + seat);
-            add(new Node(seat, new SimReplica(group, seat, disk), disk, true));
+        for (int replicaId : faulty) {
+            group.setFaulty(replicaId);
+            SimDisk disk = group.newDisk("second disk " + replicaId);
+            add(new Node(replicaId, new SimReplica(group, replicaId, disk), disk, true));
         }
         group.observe(new Executions());
     }
 
     int f() {
-        return (group.seats() - 1) / 3;
+        return (group.replicaCount() - 1) / 3;
     }
 
     private void add(Node node) {
@@ -111,18 +112,18 @@ final class ForkSchedule {
     /** Before the split, second twins follow the group and sign nothing that others hear. */
     private void send(Node from, int to, SimMessage message) {
         if (message instanceof SimMessage.Ordering ordering) {
-            signed.said(group.nowMicros(), from.seat, ordering.message());
+            signed.said(group.nowMicros(), from.replicaId, ordering.message());
             if (!isSplit && from.isSecond && Votes.in(ordering.message()).isPresent()) {
                 return;
             }
         }
         int side = from.side;
-        group.after(200 + random.exponential(300), () -> deliver(from.seat, side, to, message));
+        group.after(200 + random.exponential(300), () -> deliver(from.replicaId, side, to, message));
     }
 
     private void deliver(int from, int side, int to, SimMessage message) {
         for (Node node : nodes) {
-            if (node.seat == to && (!isSplit || node.side == side)) {
+            if (node.replicaId == to && (!isSplit || node.side == side)) {
                 node.replica.offer(() -> node.replica.receive(from, message));
             }
         }
@@ -130,62 +131,62 @@ final class ForkSchedule {
 
     /** Half of the clients are on each side. */
     private final class ClientLinks implements SimNetwork.Tap<SimMessage> {
-        private final int seat;
+        private final int replicaId;
 
-        ClientLinks(int seat) {
-            this.seat = seat;
+        ClientLinks(int replicaId) {
+            this.replicaId = replicaId;
         }
 
         @Override
         public void receive(int from, SimMessage message) {
-            deliver(from, group.isReplica(from) ? nodes.get(from).side : from % 2, seat, message);
+            deliver(from, group.isReplica(from) ? nodes.get(from).side : from % 2, replicaId, message);
         }
 
         @Override
         public void send(int to, SimMessage message) {
-            group.network().transmit(seat, to, message);
+            group.network().transmit(replicaId, to, message);
         }
     }
 
     private final class Executions implements Observer {
         @Override
-        public void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {
-            if (!faulty.contains(seat)) {
+        public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
+            if (!faulty.contains(replicaId)) {
                 executed.row(batch.sequence())
-                        .computeIfAbsent(seat, any -> new HashSet<>())
+                        .computeIfAbsent(replicaId, any -> new HashSet<>())
                         .add(batch.digests());
             }
         }
 
         /** A loss of power takes back the last decisions, whose records no sync has waited for. */
         @Override
-        public void began(long atMicros, int seat, Incarnation incarnation) {
+        public void began(long atMicros, int replicaId, Incarnation incarnation) {
             long last = incarnation.records().stream()
                     .mapToLong(entry -> entry instanceof LogRecord.Decided decided
                             ? decided.decision().sequence()
                             : 0)
                     .reduce(incarnation.stable().map(Certificate::sequence).orElse(0L), Math::max);
-            List.copyOf(executed.column(seat).keySet()).stream()
+            List.copyOf(executed.column(replicaId).keySet()).stream()
                     .filter(sequence -> sequence > last)
-                    .forEach(sequence -> executed.remove(sequence, seat));
+                    .forEach(sequence -> executed.remove(sequence, replicaId));
         }
 
         /** A fork breaks what a replica relies on, so it may stop. */
         @Override
-        public void broken(long atMicros, int seat, String what) {
-            if (!faulty.contains(seat)) {
+        public void broken(long atMicros, int replicaId, String what) {
+            if (!faulty.contains(replicaId)) {
                 stops.add(what.replaceAll("[0-9a-f]{8,}|\\d+", "N"));
             }
         }
 
         @Override
-        public void diverged(long atMicros, int seat, long sequence) {
-            if (!faulty.contains(seat)) {
+        public void diverged(long atMicros, int replicaId, long sequence) {
+            if (!faulty.contains(replicaId)) {
                 hasDiverged = true;
                 group.after(0, () -> {
-                    if (group.disk(seat).files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
+                    if (group.disk(replicaId).files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
                         violations.add(new Violation(
-                                "I13", atMicros, seat, sequence, "it has diverged, and does not keep its votes"));
+                                "I13", atMicros, replicaId, sequence, "it has diverged, and does not keep its votes"));
                     }
                 });
             }
@@ -197,12 +198,12 @@ final class ForkSchedule {
         group.start();
         nodes.stream()
                 .filter(node -> node.isSecond)
-                .forEach(node -> group.guard(node.seat, node.replica, node.replica::start));
+                .forEach(node -> group.guard(node.replicaId, node.replica, node.replica::start));
         if (random.below(8) == 0) {
             int amnesiac = random.pick(honest);
             group.crash(amnesiac);
             group.restart(amnesiac, DiskOutcome.LOST_DIRECTORY);
-            runUntil(() -> group.replica(amnesiac).isSeatedAnew());
+            runUntil(() -> group.replica(amnesiac).hasRejoined());
         }
         long common = random.below(3) == 0 ? 0 : random.below(24);
         runUntil(() -> group.highestExecuted() >= common);
@@ -217,7 +218,7 @@ final class ForkSchedule {
         pass(random.exponential(50_000));
         heal();
         hasChangedMembership = honest.stream()
-                .flatMap(seat -> group.replica(seat).regency().stream())
+                .flatMap(replicaId -> group.replica(replicaId).regency().stream())
                 .anyMatch(regency -> regency.membership() > 0);
         return this;
     }
@@ -230,11 +231,11 @@ final class ForkSchedule {
             nodes.get(left.remove(random.below(left.size()))).side = placed < 2 * needed ? placed % 2 : random.below(2);
         }
         if (random.below(3) == 0) {
-            int seat = random.pick(honest);
+            int replicaId = random.pick(honest);
             DiskOutcome found = losesDisks ? DiskOutcome.LOST_DIRECTORY : random.pick(WHOLE_DISKS);
             group.after(random.exponential(5_000), () -> {
-                group.crash(seat);
-                group.after(random.exponential(20_000), () -> group.restart(seat, found));
+                group.crash(replicaId);
+                group.after(random.exponential(20_000), () -> group.restart(replicaId, found));
             });
         }
         if (random.below(8) == 0) {
@@ -244,27 +245,28 @@ final class ForkSchedule {
 
     /** A faulty key begins a membership that the other side does not have. */
     private void rejoinOnOneSide() {
-        int seat = random.pick(List.copyOf(faulty));
+        int replicaId = random.pick(List.copyOf(faulty));
         int side = random.below(2);
-        long operation = group.replica(seat)
+        long operation = group.replica(replicaId)
                 .host()
-                .map(host ->
-                        host.firstFreeOperation(group.parties().replica(seat).id()))
+                .map(host -> host.firstFreeOperation(
+                        group.parties().replica(replicaId).id()))
                 .orElse(1L);
         ByteString nonce = Digest.hasher().add(random.nextLong()).digest().bytes();
         ByteString envelope = new EnvelopeSigner(
-                        group.parties().groupId(), group.parties().replica(seat))
+                        group.parties().groupId(), group.parties().replica(replicaId))
                 .sign(
                         operation,
                         operation,
                         List.of(new RequestedOperation(HostCommands.TAG, HostCommands.rejoin(nonce))));
-        IntStream.range(0, group.seats()).forEach(to -> deliver(seat, side, to, new SimMessage.Request(envelope)));
+        IntStream.range(0, group.replicaCount())
+                .forEach(to -> deliver(replicaId, side, to, new SimMessage.Request(envelope)));
     }
 
     /** The honest replicas meet one set of twins. Some then diverge, take the other branch's state, or stop. */
     private void heal() {
         int side = random.below(2);
-        honest.forEach(seat -> nodes.get(seat).side = side);
+        honest.forEach(replicaId -> nodes.get(replicaId).side = side);
         pass(random.exponential(300_000));
     }
 
@@ -293,9 +295,9 @@ final class ForkSchedule {
     }
 
     /** The disks of a seat: two if it is faulty. */
-    List<SimDisk> disks(int seat) {
+    List<SimDisk> disks(int replicaId) {
         return nodes.stream()
-                .filter(node -> node.seat == seat)
+                .filter(node -> node.replicaId == replicaId)
                 .map(node -> node.disk)
                 .toList();
     }

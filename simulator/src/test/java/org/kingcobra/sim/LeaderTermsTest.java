@@ -184,8 +184,8 @@ class LeaderTermsTest {
         RunChecks checks = new RunChecks(run.group);
         run.group.observe(checks);
         run.group.setFaulty(2);
-        ByzantineSeats byzantine = new ByzantineSeats(run.group);
-        byzantine.misbehave(2, behaviour, 0, Stage.FOREVER_MICROS);
+        ByzantineReplicas byzantine = new ByzantineReplicas(run.group);
+        byzantine.misbehave(2, behaviour, 0, TestCluster.FOREVER_MICROS);
         run.forTerms(5);
         assertTrue(byzantine.told().containsKey(behaviour));
         assertEquals(List.of(), checks.found());
@@ -198,9 +198,9 @@ class LeaderTermsTest {
     void rejoinsNeitherMoveTheLeadNorChangeTheLengthOfATerm() {
         Run run = new Run(1, SETTINGS.withTermMicros(2 * TERM_MICROS));
         for (long at : List.of(100_000L, 1_200_000L, 2_500_000L, 3_600_000L)) {
-            int seat = at < 2_000_000 ? 2 : 0;
-            run.group.after(at, () -> run.group.crash(seat));
-            run.group.after(at + 1_000, () -> run.group.restart(seat, DiskOutcome.LOST_DIRECTORY));
+            int replicaId = at < 2_000_000 ? 2 : 0;
+            run.group.after(at, () -> run.group.crash(replicaId));
+            run.group.after(at + 1_000, () -> run.group.restart(replicaId, DiskOutcome.LOST_DIRECTORY));
         }
         run.forTerms(6.5);
         assertEquals(Optional.of(4L), run.group.replica(3).regency().map(slot -> slot.membership()));

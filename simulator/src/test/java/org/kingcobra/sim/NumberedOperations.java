@@ -57,8 +57,8 @@ final class NumberedOperations implements Workload, Session {
     }
 
     /** What the first host of a seat has executed. */
-    List<String> executed(int seat) {
-        return executedBy.get(seat);
+    List<String> executed(int replicaId) {
+        return executedBy.get(replicaId);
     }
 
     long latestTimeMicros() {
@@ -66,8 +66,8 @@ final class NumberedOperations implements Workload, Session {
     }
 
     /** The seat's first host counts wrongly, once. */
-    void damage(int seat) {
-        damaged.add(seat);
+    void damage(int replicaId) {
+        damaged.add(replicaId);
     }
 
     /** No host has executed anything twice, or what nobody asked for. */

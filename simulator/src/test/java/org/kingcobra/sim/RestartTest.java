@@ -43,10 +43,10 @@ class RestartTest {
             return random.below((int) HEAL_MICROS);
         }
 
-        void restart(int seat, long atMicros, Occasion when) {
-            faults.add(new Fault.Crash(seat, atMicros, when));
+        void restart(int replicaId, long atMicros, Occasion when) {
+            faults.add(new Fault.Crash(replicaId, atMicros, when));
             long up = atMicros + 1 + random.exponential(random.pick(List.of(500L, 5_000L, 300_000L)));
-            faults.add(new Fault.Restart(seat, up, random.pick(outcomes)));
+            faults.add(new Fault.Restart(replicaId, up, random.pick(outcomes)));
         }
 
         /** One after the other. */
@@ -62,8 +62,8 @@ class RestartTest {
         Trial restartsOfAll(int count) {
             for (int i = 0; i < count; i++) {
                 long at = moment();
-                for (int seat = 0; seat < REPLICAS; seat++) {
-                    restart(seat, at, Occasion.AT_ONCE);
+                for (int replicaId = 0; replicaId < REPLICAS; replicaId++) {
+                    restart(replicaId, at, Occasion.AT_ONCE);
                 }
             }
             return this;
@@ -94,7 +94,7 @@ class RestartTest {
     private static void run(Scenario scenario, Set<Integer> byzantine) {
         SaidVotes votes = new SaidVotes();
         SimReport report = Simulation.run(scenario, Workloads.named("counter"), votes);
-        assertEquals(List.of(), votes.contradictions(seat -> !byzantine.contains(seat)), scenario::toString);
+        assertEquals(List.of(), votes.contradictions(replicaId -> !byzantine.contains(replicaId)), scenario::toString);
         assertEquals(List.of(), report.violations(), scenario::toString);
         assertTrue(votes.membership((REPLICAS - 1) / 2) >= 0, "nobody has voted: " + scenario);
     }
@@ -102,7 +102,7 @@ class RestartTest {
     @ParameterizedTest
     @EnumSource
     void noIncarnationVotesTwiceWhateverIsLeftOfItsDisk(DiskOutcome outcome) {
-        for (long seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             Scenario scenario = Trial.of(seed, List.of(outcome, DiskOutcome.SYNCED_PREFIX))
                     .restarts(8)
                     .restartsOfAll(1)
@@ -113,7 +113,7 @@ class RestartTest {
 
     @Test
     void noIncarnationVotesTwiceWhereAByzantineLeaderWantsItTo() {
-        for (long seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             Trial trial = Trial.of(seed, HARMLESS);
             int faulty = (int) (seed % REPLICAS);
             trial.faults().add(new Fault.Byzantine(faulty, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
@@ -137,7 +137,7 @@ class RestartTest {
 
     @Test
     void aGroupThatIsKilledAsAWholeLosesNothingThatAClientWasToldOf() {
-        for (long seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             run(Trial.of(seed, HARMLESS).restartsOfAll(3).scenario(seed), Set.of());
         }
     }

@@ -27,21 +27,22 @@ public final class Rogues {
 
     /** A client's node says to all replicas what only replicas say to each other, or what they say to clients. */
     public void saysAsAReplica(int client, Message message) {
-        for (int to = 0; to < group.seats(); to++) {
-            group.network().transmit(group.seats() + client, to, new SimMessage.Ordering(message));
+        for (int to = 0; to < group.replicaCount(); to++) {
+            group.network().transmit(group.replicaCount() + client, to, new SimMessage.Ordering(message));
             group.network()
-                    .transmit(group.seats() + client, to, new SimMessage.Answer(SignedReply.getDefaultInstance()));
+                    .transmit(
+                            group.replicaCount() + client, to, new SimMessage.Answer(SignedReply.getDefaultInstance()));
         }
     }
 
     /** An envelope, or what is none, from some client's node to one replica. */
     public void request(int to, ByteString envelope) {
-        group.network().transmit(group.seats(), to, new SimMessage.Request(envelope));
+        group.network().transmit(group.replicaCount(), to, new SimMessage.Request(envelope));
     }
 
     /** To all replicas. */
     public void request(ByteString envelope) {
-        for (int to = 0; to < group.seats(); to++) {
+        for (int to = 0; to < group.replicaCount(); to++) {
             request(to, envelope);
         }
     }
@@ -63,8 +64,8 @@ public final class Rogues {
     }
 
     /** Something that a replica asks for as a client does. */
-    public ByteString ofReplica(int seat, long operation, int service, ByteString payload) {
-        return signed(group.parties().replica(seat), operation, service, payload);
+    public ByteString ofReplica(int replicaId, long operation, int service, ByteString payload) {
+        return signed(group.parties().replica(replicaId), operation, service, payload);
     }
 
     private ByteString signed(Identity signer, long operation, int service, ByteString payload) {
@@ -73,22 +74,22 @@ public final class Rogues {
         ByteString bytes = new EnvelopeSigner(group.parties().groupId(), signer).sign(operation, floor, operations);
         Envelope envelope =
                 new Envelope(bytes, Digest.of(bytes), ClientInstance.sole(signer.id()), operation, floor, operations);
-        group.tell(watcher -> watcher.asked(new Signed(group.nowMicros(), group.seats(), envelope, false)));
+        group.tell(watcher -> watcher.asked(new Signed(group.nowMicros(), group.replicaCount(), envelope, false)));
         return bytes;
     }
 
     /** How often any honest replica has executed a rogue's operation at most: who was given a state has not executed what led to it. */
     public long granted(String words) {
-        return IntStream.range(0, group.seats())
-                .filter(seat -> !group.isByzantine(seat))
-                .mapToLong(seat -> granted(seat, words))
+        return IntStream.range(0, group.replicaCount())
+                .filter(replicaId -> !group.isByzantine(replicaId))
+                .mapToLong(replicaId -> granted(replicaId, words))
                 .max()
                 .orElse(0);
     }
 
     /** How often a replica has executed a rogue's operation. */
-    public long granted(int seat, String words) {
-        return requested.executed(seat).stream()
+    public long granted(int replicaId, String words) {
+        return requested.executed(replicaId).stream()
                 .filter((NumberedOperations.ROGUE + words)::equals)
                 .count();
     }

@@ -27,10 +27,10 @@ class RollingUpgradeTest {
     @Test
     void replicasAreUpgradedOneByOneUnderLoadAndKeepTheirVotes() {
         List<Fault> faults = new ArrayList<>();
-        for (int seat = 0; seat < 4; seat++) {
-            long atMicros = 400_000L * (seat + 1);
-            faults.add(new Fault.Crash(seat, atMicros, Occasion.AT_ONCE));
-            faults.add(new Fault.Restart(seat, atMicros + 100_000, DiskOutcome.SYNCED_PREFIX));
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            long atMicros = 400_000L * (replicaId + 1);
+            faults.add(new Fault.Crash(replicaId, atMicros, Occasion.AT_ONCE));
+            faults.add(new Fault.Restart(replicaId, atMicros + 100_000, DiskOutcome.SYNCED_PREFIX));
         }
 
         SimReport report =

@@ -98,7 +98,7 @@ class RoutingScenariosTest {
 
     private void misbehave(int replica, Behaviour behaviour) {
         group.setFaulty(replica);
-        new ByzantineSeats(group).misbehave(replica, behaviour, FAULT_MICROS, TimeSpan.EVER_MICROS);
+        new ByzantineReplicas(group).misbehave(replica, behaviour, FAULT_MICROS, TimeSpan.EVER_MICROS);
     }
 
     private void assertMostEnvelopesWentToTheLeaderAlone() {

@@ -14,36 +14,36 @@ public final class SaidStates implements Observer {
     private final TreeMap<Integer, Long> stable = new TreeMap<>();
 
     @Override
-    public void restored(long atMicros, int seat, long sequence, Digest chainHead) {
-        restores.merge(seat, 1L, Long::sum);
+    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
+        restores.merge(replicaId, 1L, Long::sum);
     }
 
     @Override
-    public void summarised(long atMicros, int seat, long sequence, Digest state) {
-        states.computeIfAbsent(seat, unused -> new TreeMap<>()).put(sequence, state);
+    public void summarised(long atMicros, int replicaId, long sequence, Digest state) {
+        states.computeIfAbsent(replicaId, unused -> new TreeMap<>()).put(sequence, state);
     }
 
     @Override
-    public void stabilised(long atMicros, int seat, long sequence) {
-        stable.put(seat, sequence);
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        stable.put(replicaId, sequence);
     }
 
-    long stable(int seat) {
-        return stable.getOrDefault(seat, 0L);
+    long stable(int replicaId) {
+        return stable.getOrDefault(replicaId, 0L);
     }
 
-    long restores(int seat) {
-        return restores.getOrDefault(seat, 0L);
+    long restores(int replicaId) {
+        return restores.getOrDefault(replicaId, 0L);
     }
 
     /** Whether two seats were at the same checkpoint last, in the same state. */
-    public boolean areEqual(int seat, int other) {
-        return of(seat).lastEntry().equals(of(other).lastEntry());
+    public boolean areEqual(int replicaId, int other) {
+        return of(replicaId).lastEntry().equals(of(other).lastEntry());
     }
 
     /** At how many checkpoints the states of two seats were different. */
-    public long differences(int seat, int other) {
-        return of(seat).entrySet().stream()
+    public long differences(int replicaId, int other) {
+        return of(replicaId).entrySet().stream()
                 .filter(state -> !state.getValue().equals(of(other).getOrDefault(state.getKey(), state.getValue())))
                 .count();
     }
@@ -56,7 +56,7 @@ public final class SaidStates implements Observer {
                         && !known.getKey().equals(shown.sequence()));
     }
 
-    private NavigableMap<Long, Digest> of(int seat) {
-        return requireNonNull(states.get(seat), "expected a seat that was at a checkpoint");
+    private NavigableMap<Long, Digest> of(int replicaId) {
+        return requireNonNull(states.get(replicaId), "expected a seat that was at a checkpoint");
     }
 }

@@ -14,9 +14,9 @@ import org.kingcobra.bft.internal.order.Vote;
 
 /** What replicas have ever said for a slot, over all crashes and incarnations, whoever has heard it. */
 final class SaidVotes implements Observer {
-    private record Said(int seat, String contradiction) {}
+    private record Said(int replicaId, String contradiction) {}
 
-    private record Place(int seat, SignedKind kind, Slot slot) {}
+    private record Place(int replicaId, SignedKind kind, Slot slot) {}
 
     private final Map<Place, Vote> first = new HashMap<>(); // never iterated
     private final List<Said> contradictions = new ArrayList<>();
@@ -44,13 +44,13 @@ final class SaidVotes implements Observer {
         }
     }
 
-    boolean hasStopped(int seat) {
-        return stopped.contains(seat);
+    boolean hasStopped(int replicaId) {
+        return stopped.contains(replicaId);
     }
 
     /** Whether others have sent it a batch that it had asked for. */
-    boolean wasGivenABatch(int seat) {
-        return givenBatches.contains(seat);
+    boolean wasGivenABatch(int replicaId) {
+        return givenBatches.contains(replicaId);
     }
 
     private void said(int from, Vote vote) {
@@ -66,13 +66,13 @@ final class SaidVotes implements Observer {
     /** Votes for different values in one slot. */
     List<String> contradictions(IntPredicate isHonest) {
         return contradictions.stream()
-                .filter(said -> isHonest.test(said.seat))
+                .filter(said -> isHonest.test(said.replicaId))
                 .map(Said::contradiction)
                 .toList();
     }
 
     /** Which membership the seat's newest vote is of. */
-    long membership(int seat) {
-        return memberships.getOrDefault(seat, -1L);
+    long membership(int replicaId) {
+        return memberships.getOrDefault(replicaId, -1L);
     }
 }

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 public final class SentByFaulty implements Observer {
     private record Said(int from, SimMessage message) {}
 
-    private record Suspicion(int seat, int suspect, String why) {}
+    private record Suspicion(int replicaId, int suspect, String why) {}
 
     private final List<Said> said = new ArrayList<>();
     private final List<Evidence> evidence = new ArrayList<>();
@@ -30,12 +30,12 @@ public final class SentByFaulty implements Observer {
     private final Map<ByteString, Long> ordered = new HashMap<>(); // never iterated
 
     @Override
-    public void heardFromFaulty(long atMicros, int seat, int from, SimMessage message) {
+    public void heardFromFaulty(long atMicros, int replicaId, int from, SimMessage message) {
         said.add(new Said(from, message));
     }
 
     @Override
-    public void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
         batch.envelopes().forEach(envelope -> ordered.merge(envelope, batch.sequence(), Math::min));
     }
 
@@ -45,12 +45,12 @@ public final class SentByFaulty implements Observer {
     }
 
     @Override
-    public void suspected(long atMicros, int seat, int suspect, String why) {
-        suspicions.add(new Suspicion(seat, suspect, why));
+    public void suspected(long atMicros, int replicaId, int suspect, String why) {
+        suspicions.add(new Suspicion(replicaId, suspect, why));
     }
 
     @Override
-    public void reported(long atMicros, int seat, Evidence found) {
+    public void reported(long atMicros, int replicaId, Evidence found) {
         evidence.add(found);
     }
 
@@ -96,9 +96,9 @@ public final class SentByFaulty implements Observer {
     }
 
     /** Whether one replica has said of another that it is faulty, for such a reason. */
-    public boolean isSuspected(int seat, int suspect, String why) {
+    public boolean isSuspected(int replicaId, int suspect, String why) {
         return suspicions.stream()
-                .anyMatch(one -> one.seat() == seat
+                .anyMatch(one -> one.replicaId() == replicaId
                         && one.suspect() == suspect
                         && one.why().contains(why));
     }

@@ -103,7 +103,7 @@ class SimClientTest {
     @Test
     void oneReplicaThatSignsWrongAnswersIsNotBelievedAndNamed() {
         group.setFaulty(3);
-        new ByzantineSeats(group).misbehave(3, Behaviour.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
+        new ByzantineReplicas(group).misbehave(3, Behaviour.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
         runWell();
         assertTrue(blamed.stream().anyMatch(ReplicaFault::isProof));
         assertTrue(blamed.stream().allMatch(fault -> fault.replica() == 3));

@@ -76,7 +76,7 @@ class SimGroupTest {
     @ParameterizedTest
     @ValueSource(ints = {4, 7})
     void aCrashedLeaderIsReplacedWheneverItCrashes(int replicas) {
-        for (int seed = 0; seed < Stage.seeds(40); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(40); seed++) {
             SimGroup group = group(seed, replicas);
             group.network().setPolicy(ROUGH);
             long crashAtMicros = 2_500L * seed;
@@ -88,7 +88,7 @@ class SimGroupTest {
 
     @Test
     void aReplicaThatWasCutOffForLongCatchesUp() {
-        for (int seed = 0; seed < Stage.seeds(20); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(20); seed++) {
             SimGroup group = group(seed, 4);
             group.network().setReachability((from, to) -> from != 3 && to != 3);
             assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
@@ -105,8 +105,8 @@ class SimGroupTest {
         SimGroup group = group(1, 4);
         group.observe(new Observer() {
             @Override
-            public void held(long atMicros, int seat, ResourceUsage usage) {
-                Invariants.check(seat != 2, "a slip that shows in seat %s only", seat);
+            public void held(long atMicros, int replicaId, ResourceUsage usage) {
+                Invariants.check(replicaId != 2, "a slip that shows in seat %s only", replicaId);
             }
         });
         assertTrue(group.run(HOUR_MICROS));
@@ -125,8 +125,8 @@ class SimGroupTest {
             SimGroup group = group(1, 4);
             group.observe(new Observer() {
                 @Override
-                public void held(long atMicros, int seat, ResourceUsage usage) {
-                    if (seat == 2) {
+                public void held(long atMicros, int replicaId, ResourceUsage usage) {
+                    if (replicaId == 2) {
                         throw bug;
                     }
                 }
@@ -140,7 +140,7 @@ class SimGroupTest {
     @ParameterizedTest
     @EnumSource(Durability.class)
     void aDiskWithRoomForWhatALogNeedsIsEnoughForEver(Durability durability) {
-        for (int seed = 0; seed < Stage.seeds(5); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(5); seed++) {
             Workload workload = Workloads.named("counter").sized(new Size(4, 60, 1));
             SimGroup.Shape shape = new SimGroup.Shape(
                     4, workload, ClientPace.of(0, SETTINGS), SETTINGS, Deployment.PLAIN.with(durability));

@@ -69,7 +69,7 @@ class SimReaderTest {
             @Override
             public void sent(long atMicros, int from, int to, SimMessage message) {
                 SimReplica amnesiac = group.replica(AMNESIAC);
-                boolean isUnseated = !amnesiac.isCrashed() && !amnesiac.isSeatedAnew() && atMicros > 30_000;
+                boolean isUnseated = !amnesiac.isCrashed() && !amnesiac.hasRejoined() && atMicros > 30_000;
                 if (message instanceof SimMessage.Read && to == AMNESIAC && isUnseated) {
                     counts[0]++;
                 } else if (message instanceof SimMessage.ReadAnswer && from == AMNESIAC && isUnseated) {

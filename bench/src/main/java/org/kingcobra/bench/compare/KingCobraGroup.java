@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bench.compare.GroupSpec.Kind;
 import org.kingcobra.bench.ledger.Holders;
-import org.kingcobra.bench.ledger.Purses;
+import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Pipeline;
@@ -85,7 +85,7 @@ final class KingCobraGroup implements MeasuredGroup {
             case TRANSFERS ->
                 new Pipeline(
                         new Pipeline.Shape(clients, 2, COMMAND_TRANSFERS),
-                        new Purses(this::connect, COINS).moving(COMMAND_TRANSFERS));
+                        new Wallets(this::connect, COINS).moving(COMMAND_TRANSFERS));
         };
     }
 

@@ -10,12 +10,12 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /**
@@ -98,7 +98,7 @@ public final class CostTable {
             replies = replica.order(envelope);
             batchNanos[batches] = Math.min(batchNanos[batches], processorNanos() - start);
             batches++;
-        } while (batches < BATCHES_MAX && replies.stream().anyMatch(reply -> reply.is(HostStatus.AHEAD)));
+        } while (batches < BATCHES_MAX && replies.stream().anyMatch(reply -> reply.is(CoreStatus.AHEAD)));
         if (replies.isEmpty()) {
             throw new LoadFailedException("no valid envelope for " + command.service() + " " + command.command());
         }
@@ -118,7 +118,7 @@ public final class CostTable {
     }
 
     private static ByteString envelope(ServiceHarness replica, ServiceCosts.Asked asked) {
-        long first = replica.unwrap(ReplicaHost.class)
+        long first = replica.unwrap(BatchExecutor.class)
                 .firstFreeOperation(asked.client().id());
         List<RequestedOperation> operations = asked.commands().stream()
                 .map(payload -> new RequestedOperation(asked.service(), payload))

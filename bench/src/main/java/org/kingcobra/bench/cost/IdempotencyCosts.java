@@ -5,7 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -42,7 +42,7 @@ public final class IdempotencyCosts {
         String note = "x".repeat(IdempotencyService.OUTCOME_BYTES_MAX);
         return IntStream.range(0, count)
                 .mapToObj(i -> new IdempotencyKey(Strings.padEnd(Integer.toString(i), 128, 'x'), Digest.ZERO, 0))
-                .map(key -> NamedRequest.payloadOf(new RecordRefusal(key, note, Reply.refused(HostStatus.REFUSED))))
+                .map(key -> NamedRequest.payloadOf(new RecordRefusal(key, note, Reply.refused(CoreStatus.REFUSED))))
                 .toList();
     }
 }

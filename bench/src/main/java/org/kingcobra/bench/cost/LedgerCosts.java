@@ -15,8 +15,8 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -213,7 +213,7 @@ public final class LedgerCosts {
     /** The largest escrows there can be, of all coins, for Bob. */
     private static List<EscrowId> held(ServiceHarness replica) {
         Asked holds = columns(replica, 4_096, spends -> RequestedOperation.of(new OpenEscrow(spends, MINUTE_MICROS)));
-        long first = replica.unwrap(ReplicaHost.class).firstFreeOperation(EVE.id());
+        long first = replica.unwrap(BatchExecutor.class).firstFreeOperation(EVE.id());
         done(eachAlone(replica, EVE, holds.commands()));
         return IntStream.range(0, holds.commands().size())
                 .mapToObj(

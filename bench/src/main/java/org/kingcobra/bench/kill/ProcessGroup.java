@@ -122,7 +122,8 @@ public final class ProcessGroup implements AutoCloseable {
         command.addAll(List.of(
                 "-Xmx2g", "-Djava.io.tmpdir=" + folder.path())); // A killed JVM leaves its native libraries there.
         command.addAll(Splitter.on(' ').omitEmptyStrings().splitToList(System.getProperty(JAVA_OPTIONS, "")));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "org.kingcobra.server.KingCobra", "replica"));
+        command.addAll(
+                List.of("-cp", System.getProperty("java.class.path"), "org.kingcobra.server.KingCobra", "replica"));
         command.addAll(List.of("--config", groupFile().toString(), "--id", "" + id));
         command.addAll(List.of("--data", data(id).toString(), "--service", release.getName()));
         command.addAll(List.of("--durability", durability.name()));
@@ -258,7 +259,7 @@ public final class ProcessGroup implements AutoCloseable {
         }
         await(
                 "all replicas to be ready",
-                status -> status.replicas().stream().allMatch(GroupStatus.SeatStatus::isReady));
+                status -> status.replicas().stream().allMatch(GroupStatus.MemberStatus::isReady));
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
@@ -268,7 +269,7 @@ public final class ProcessGroup implements AutoCloseable {
                 "equal chain heads",
                 status -> status.leader().isPresent()
                         && status.replicas().stream()
-                                        .map(seat -> seat.report().map(GroupStatus.SelfReport::chainHead))
+                                        .map(replicaId -> replicaId.report().map(GroupStatus.SelfReport::chainHead))
                                         .distinct()
                                         .count()
                                 == 1);

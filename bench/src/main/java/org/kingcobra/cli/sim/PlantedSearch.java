@@ -40,8 +40,9 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
         World world = PatchedClasses.with(bug);
         ConcurrentSkipListMap<Long, List<String>> hits = new ConcurrentSkipListMap<>();
         AtomicLong lowest = new AtomicLong(schedulesMax);
-        int spareSeats = bug.needsReconfiguration() ? ScheduleOptions.SPARE_SEATS : 0;
-        Schedules drawn = new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), workload, spareSeats, 0);
+        int spareReplicas = bug.needsReconfiguration() ? ScheduleOptions.SPARE_REPLICAS : 0;
+        Schedules drawn =
+                new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), workload, spareReplicas, 0);
         ScheduleWorkers.run(threads, number -> number < lowest.get(), number -> {
             String replay = drawn.scenario(number).toString();
             List<String> violations = world.violations(replay);

@@ -55,9 +55,9 @@ final class RunStatistics {
         TreeSet<Integer> seats = new TreeSet<>();
         for (Fault fault : scenario.plan().faults()) {
             if (fault instanceof Fault.Byzantine byzantine) {
-                seats.add(byzantine.seat());
+                seats.add(byzantine.replicaId());
             } else if (fault instanceof Fault.Twins twins) {
-                seats.add(twins.seat());
+                seats.add(twins.replicaId());
             }
         }
         return seats.size();

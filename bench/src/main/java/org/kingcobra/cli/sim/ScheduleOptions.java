@@ -17,7 +17,7 @@ final class ScheduleOptions {
     /** The smallest group in which one replica may be faulty. */
     private static final int REPLICAS_MIN = 4;
 
-    static final int SPARE_SEATS = 4;
+    static final int SPARE_REPLICAS = 4;
     private static final int STANDBYS_MAX = 33;
 
     /** More than any machine has cores; each takes memory. */
@@ -56,16 +56,16 @@ final class ScheduleOptions {
     private int threads = Runtime.getRuntime().availableProcessors();
 
     Schedules schedules() throws UsageException {
-        int spareSeats = reconfigures ? SPARE_SEATS : 0;
+        int spareReplicas = reconfigures ? SPARE_REPLICAS : 0;
         if (standbys < 0 || standbys > STANDBYS_MAX || (standbys > 0 && reconfigures)) {
             throw new UsageException("expected --standbys from 0 to " + STANDBYS_MAX + ", and none with --reconfigure");
         }
-        int most = GroupSize.MAX_REPLICAS - spareSeats - standbys;
+        int most = GroupSize.MAX_REPLICAS - spareReplicas - standbys;
         if (replicas < REPLICAS_MIN || replicas > most) {
             throw new UsageException("expected --replicas from " + REPLICAS_MIN + " to " + most + ", got " + replicas);
         }
         Set<FaultKind> kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
-        return new Schedules(seed, replicas, kinds, workload(workload), spareSeats, standbys);
+        return new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys);
     }
 
     static Optional<String> workload(@Nullable String name) throws UsageException {

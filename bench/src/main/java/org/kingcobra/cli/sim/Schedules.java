@@ -19,11 +19,11 @@ import org.kingcobra.sim.kernel.RandomStream;
  *
  * @param kinds faults of other kinds are left out
  * @param workload its name; empty where each schedule draws one
- * @param spareSeats by how many replicas the group grows and shrinks again
+ * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
  */
 record Schedules(
-        long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareSeats, int standbys) {
+        long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareReplicas, int standbys) {
     /** One schedule of so many is run once more, and must leave the same trace (I14). */
     private static final int TWICE_EVERY = 256;
 
@@ -37,13 +37,13 @@ record Schedules(
 
     Scenario scenario(long number) {
         long own = seed(seed, number);
-        Scenario drawn = workload.map(name -> Simulation.generate(own, replicas + spareSeats + standbys, name))
-                .orElseGet(() -> Simulation.generate(own, replicas + spareSeats + standbys));
+        Scenario drawn = workload.map(name -> Simulation.generate(own, replicas + spareReplicas + standbys, name))
+                .orElseGet(() -> Simulation.generate(own, replicas + spareReplicas + standbys));
         List<Fault> wanted = drawn.plan().faults().stream()
                 .filter(fault -> kinds.contains(fault.kind()))
                 .toList();
         return Simulation.reconfiguring(
-                drawn.with(new FaultPlan(wanted)).with(drawn.deployment().withStandbys(standbys)), spareSeats);
+                drawn.with(new FaultPlan(wanted)).with(drawn.deployment().withStandbys(standbys)), spareReplicas);
     }
 
     @SuppressWarnings("IllegalCatch") // whatever went wrong, its schedule is told with it

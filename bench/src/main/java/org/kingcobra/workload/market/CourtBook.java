@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Digest;
@@ -203,7 +203,7 @@ final class CourtBook {
     }
 
     /** Compares a replica's court with the book. Both have seen the same batches. */
-    void compare(ReplicaHost host) {
+    void compare(BatchExecutor host) {
         Court court = host.service(Court.class);
         long held = host.service(Ledger.class).balance(Money.account(Court.TAG));
         if (held != court.liabilities()) {
@@ -228,7 +228,7 @@ final class CourtBook {
     }
 
     /** Each phase ends at its deadline, and begins once for each panel. So every case ends. */
-    private void checkDeadline(long number, ReplicaHost host) {
+    private void checkDeadline(long number, BatchExecutor host) {
         LookUpCase query = new LookUpCase(number);
         Optional<CourtCase> found = NamedRequest.answer(
                         query, host.read(NamedRequest.TAG, NamedRequest.payloadOf(query)))

@@ -54,7 +54,7 @@ public final class CourtWorkload extends ActivityWorkload {
         Paying paying = new Paying(place, client, random);
         Judging judging = new Judging(place, client, random);
         Trading trading = new Trading(place, client, random, paying, Optional.of(judging));
-        Promising promising = new Promising(place, client, random, paying);
+        SlipActivity promising = new SlipActivity(place, client, random, paying);
         return ImmutableList.of(() -> {
             paying.mintOnce();
             if (judging.isStepping()) {

@@ -170,6 +170,6 @@ final class MarketInvariants implements Check {
     }
 
     private void add(String invariant, Executed event, String what) {
-        findings.add(new Violation(invariant, event.atMicros(), event.seat(), event.sequence(), what));
+        findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

@@ -11,7 +11,7 @@ import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
-import org.kingcobra.workload.market.Telling.Standing;
+import org.kingcobra.workload.market.ReadingActivity.Standing;
 
 /**
  * All services of the library in one group: payments, escrows, requests, queues, topics, sensors and cases. All use the
@@ -61,12 +61,12 @@ public final class MarketWorkload extends ActivityWorkload {
         return ImmutableList.of(
                 paying,
                 paying,
-                new Promising(place, client, random, paying),
+                new SlipActivity(place, client, random, paying),
                 trading,
                 trading,
                 new Sharing(place, client, random),
                 new Measuring(place, client, random, standing),
-                new Telling(place, client, random, standing),
+                new ReadingActivity(place, client, random, standing),
                 judging);
     }
 }

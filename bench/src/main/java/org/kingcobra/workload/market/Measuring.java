@@ -18,7 +18,7 @@ import org.kingcobra.fusion.service.Sensor;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
-import org.kingcobra.workload.market.Telling.Standing;
+import org.kingcobra.workload.market.ReadingActivity.Standing;
 
 /** Sensors of one quantity, whose owner changes the rules while readings are on their way. */
 final class Measuring implements Activity {

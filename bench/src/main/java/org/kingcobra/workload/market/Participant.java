@@ -21,7 +21,7 @@ import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.PaymentSlip;
-import org.kingcobra.mac.Purse;
+import org.kingcobra.mac.Wallet;
 import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.workload.ClientProgram;
 import org.kingcobra.sim.workload.Setting;
@@ -224,7 +224,7 @@ final class Participant extends ClientProgram {
 
         /** To be called before the client classes are made. */
         void open(Client client) {
-            Purse.open(client, purse);
+            Wallet.open(client, purse);
         }
     }
 }

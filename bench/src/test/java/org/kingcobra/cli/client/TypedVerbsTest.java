@@ -17,8 +17,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Describe;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
@@ -163,10 +163,10 @@ class TypedVerbsTest {
     @Test
     void anOrderedDescribeIsRefusedSoThatNoNameEntersTheState() {
         ByteString payload = NamedRequest.payloadOf(new Describe(0));
-        assertTrue(group.client("alice").execute(NamedRequest.TAG, payload).is(HostStatus.UNKNOWN_REQUEST));
+        assertTrue(group.client("alice").execute(NamedRequest.TAG, payload).is(CoreStatus.UNKNOWN_REQUEST));
         assertTrue(group.client("alice")
                 .execute(HostCommands.TAG, HostCommands.read(NamedRequest.TAG, payload))
-                .is(HostStatus.UNKNOWN_REQUEST));
+                .is(CoreStatus.UNKNOWN_REQUEST));
         assertEquals(
                 ByteString.EMPTY, group.client("alice").call(new Describe(-1)).bytes());
     }

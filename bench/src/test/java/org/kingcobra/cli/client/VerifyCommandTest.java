@@ -70,7 +70,7 @@ import org.kingcobra.shop.Inventory;
 @SuppressWarnings("NullAway.Init") // start sets the fields
 class VerifyCommandTest {
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     private static final Map<String, ClientId> NAMES = Maps.toMap(
             StandardServices.CLIENTS, name -> Identities.wellKnown(name).id());

@@ -10,13 +10,13 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.AuthorityCommands.Command;
-import org.kingcobra.bft.membership.AuthorityCommands.Seating;
+import org.kingcobra.bft.membership.AuthorityCommands.MembershipStatus;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -67,23 +67,23 @@ public final class GroupAuthority {
 
     /**
      * The same authority, whose commands change this configuration and no other. Once the group has a newer one, they are
-     * refused with {@link HostStatus#CONFIGURATION_CHANGED}. Without this call, a command names the configuration in force.
+     * refused with {@link CoreStatus#CONFIGURATION_CHANGED}. Without this call, a command names the configuration in force.
      */
     public GroupAuthority expecting(long configuration) {
         return new GroupAuthority(client, timeout, OptionalLong.of(configuration));
     }
 
     /** Gives a free seat to a learner. The group makes it a voter when it has caught up: see {@link #awaitVoting}. */
-    public Configuration add(int seat, ClientId key, String address) {
-        return change(AuthorityCommands.add(seat, usable(key), address));
+    public Configuration add(int replicaId, ClientId key, String address) {
+        return change(AuthorityCommands.add(replicaId, usable(key), address));
     }
 
     /**
      * Gives a free seat to a standby. It follows the group, and replaces a convicted voter by itself. Standbys with lower
      * ids go first. {@link #remove} takes it off the list.
      */
-    public Configuration addStandby(int seat, ClientId key, String address) {
-        return change(AuthorityCommands.addStandby(seat, usable(key), address));
+    public Configuration addStandby(int replicaId, ClientId key, String address) {
+        return change(AuthorityCommands.addStandby(replicaId, usable(key), address));
     }
 
     /**
@@ -106,8 +106,8 @@ public final class GroupAuthority {
      *
      * @param address empty keeps the seat's address
      */
-    public Configuration replace(int seat, ClientId key, String address) {
-        long number = propose(AuthorityCommands.replace(seat, usable(key), address));
+    public Configuration replace(int replicaId, ClientId key, String address) {
+        long number = propose(AuthorityCommands.replace(replicaId, usable(key), address));
         Configuration changed;
         try {
             changed = awaitBegin(number);
@@ -116,14 +116,15 @@ public final class GroupAuthority {
             Reply withdrawal = execute(AuthorityCommands.withdraw().in(number - 1));
             if (withdrawal.isDone()) {
                 throw new IllegalStateException("the replacement was withdrawn, because too few other replicas run", e);
-            } else if (withdrawal.is(HostStatus.APPROVAL_RECORDED)) {
+            } else if (withdrawal.is(CoreStatus.APPROVAL_RECORDED)) {
                 throw new IllegalStateException(
                         "the replacement waits, because too few other replicas run: this key has approved its withdrawal, and other key holders must withdraw it too",
                         e);
             }
             throw e;
         }
-        checkState(changed.seatOf(key) == seat, "the replacement of seat %s was withdrawn or undone", seat);
+        checkState(
+                changed.replicaIdOf(key) == replicaId, "the replacement of seat %s was withdrawn or undone", replicaId);
         return changed;
     }
 
@@ -144,8 +145,8 @@ public final class GroupAuthority {
     }
 
     /** Announces a seat's new {@code host:port}. */
-    public Configuration move(int seat, String address) {
-        return change(AuthorityCommands.move(seat, address));
+    public Configuration move(int replicaId, String address) {
+        return change(AuthorityCommands.move(replicaId, address));
     }
 
     /**
@@ -153,11 +154,11 @@ public final class GroupAuthority {
      *
      * @param mayLowerF whether the group may tolerate fewer faults afterwards
      */
-    public Configuration remove(int seat, boolean mayLowerF) {
-        return change(AuthorityCommands.remove(seat, mayLowerF));
+    public Configuration remove(int replicaId, boolean mayLowerF) {
+        return change(AuthorityCommands.remove(replicaId, mayLowerF));
     }
 
-    /** Says which clients the group serves from now on. Others get {@link HostStatus#CLIENT_NOT_PERMITTED}. */
+    /** Says which clients the group serves from now on. Others get {@link CoreStatus#CLIENT_NOT_PERMITTED}. */
     public void serve(ClientPolicy policy) {
         order(AuthorityCommands.serve(policy));
     }
@@ -174,7 +175,7 @@ public final class GroupAuthority {
 
     /**
      * Puts a version of a service in force although some voters have not announced it (docs/how-to/upgrade.md). Those voters
-     * stop, and count against f until they are upgraded. Refused with {@link HostStatus#UPGRADE_REFUSED} unless a quorum
+     * stop, and count against f until they are upgraded. Refused with {@link CoreStatus#UPGRADE_REFUSED} unless a quorum
      * has announced the version.
      */
     public void upgrade(int tag, int version) {
@@ -182,22 +183,22 @@ public final class GroupAuthority {
     }
 
     /** Waits until the seat's holder has caught up and votes. */
-    public Configuration awaitVoting(int seat) {
+    public Configuration awaitVoting(int replicaId) {
         return poll(
-                        this::seating,
-                        now -> now.isVoting(seat),
-                        "replica " + seat + " to join: check that it runs with its key")
+                        this::membershipStatus,
+                        now -> now.isVoting(replicaId),
+                        "replica " + replicaId + " to join: check that it runs with its key")
                 .configuration();
     }
 
     /** The configuration in force. Any client may ask. */
     public Configuration configuration() {
-        return seating().configuration();
+        return membershipStatus().configuration();
     }
 
     /** The configuration in force and its vacant seats. Any client may ask. */
-    public Seating seating() {
-        return decode(Seating.CODEC, execute(AuthorityCommands.seating()));
+    public MembershipStatus membershipStatus() {
+        return decode(MembershipStatus.CODEC, execute(AuthorityCommands.membershipStatus()));
     }
 
     /** Fetches and verifies all configurations, as an offline verifier needs them. Any client may ask. */
@@ -236,10 +237,10 @@ public final class GroupAuthority {
         Reply reply = poll(
                 () -> execute(command.in(
                         expectedConfiguration.orElseGet(() -> configuration().number()))),
-                answer -> !answer.is(HostStatus.RECONFIGURATION_UNDER_WAY)
-                        && (expectedConfiguration.isPresent() || !answer.is(HostStatus.CONFIGURATION_CHANGED)),
+                answer -> !answer.is(CoreStatus.RECONFIGURATION_UNDER_WAY)
+                        && (expectedConfiguration.isPresent() || !answer.is(CoreStatus.CONFIGURATION_CHANGED)),
                 "the earlier change to end: a replacement that waits can be withdrawn");
-        if (reply.is(HostStatus.APPROVAL_RECORDED)) {
+        if (reply.is(CoreStatus.APPROVAL_RECORDED)) {
             throw new MoreApprovalsNeededException(reply.text());
         }
         return reply.orThrow();

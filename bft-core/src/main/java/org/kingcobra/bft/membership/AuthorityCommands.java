@@ -6,8 +6,8 @@ import java.util.List;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.LiftProto;
+import org.kingcobra.bft.internal.wire.MembershipStatusProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
-import org.kingcobra.bft.internal.wire.SeatingProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
@@ -23,27 +23,28 @@ public final class AuthorityCommands {
     private AuthorityCommands() {}
 
     /**
-     * The answer to {@link #seating()}.
+     * The answer to {@link #membershipStatus()}.
      *
      * @param configuration the one in force
      * @param vacant seats whose holder has not joined yet, ascending
      */
-    public record Seating(Configuration configuration, List<Integer> vacant) {
-        public static final Codec<Seating> CODEC = Codec.message(
-                SeatingProto.parser(),
-                seating -> SeatingProto.newBuilder()
-                        .setConfiguration(seating.configuration.encode())
-                        .addAllVacant(seating.vacant)
+    public record MembershipStatus(Configuration configuration, List<Integer> vacant) {
+        public static final Codec<MembershipStatus> CODEC = Codec.message(
+                MembershipStatusProto.parser(),
+                membershipStatus -> MembershipStatusProto.newBuilder()
+                        .setConfiguration(membershipStatus.configuration.encode())
+                        .addAllVacant(membershipStatus.vacant)
                         .build(),
-                encoded -> new Seating(Configuration.decode(encoded.getConfiguration()), encoded.getVacantList()));
+                encoded -> new MembershipStatus(
+                        Configuration.decode(encoded.getConfiguration()), encoded.getVacantList()));
 
-        public Seating {
+        public MembershipStatus {
             vacant = ImmutableList.copyOf(vacant);
         }
 
         /** Whether the seat's holder has joined, and its votes count. */
-        public boolean isVoting(int seat) {
-            return configuration.votes(seat) && !vacant.contains(seat);
+        public boolean isVoting(int replicaId) {
+            return configuration.votes(replicaId) && !vacant.contains(replicaId);
         }
     }
 
@@ -64,13 +65,14 @@ public final class AuthorityCommands {
         }
     }
 
-    public static Command add(int seat, ClientId key, String address) {
-        return encode(of(ReconfigureProto.Kind.ADD, seat).setKey(key.key()).setAddress(address));
+    public static Command add(int replicaId, ClientId key, String address) {
+        return encode(of(ReconfigureProto.Kind.ADD, replicaId).setKey(key.key()).setAddress(address));
     }
 
-    public static Command addStandby(int seat, ClientId key, String address) {
-        return encode(
-                of(ReconfigureProto.Kind.ADD_STANDBY, seat).setKey(key.key()).setAddress(address));
+    public static Command addStandby(int replicaId, ClientId key, String address) {
+        return encode(of(ReconfigureProto.Kind.ADD_STANDBY, replicaId)
+                .setKey(key.key())
+                .setAddress(address));
     }
 
     /** Lifts the conviction of a key, and records the reason. */
@@ -84,16 +86,17 @@ public final class AuthorityCommands {
         return new Command(AuthorityCommandProto.newBuilder().setResume(true));
     }
 
-    public static Command replace(int seat, ClientId key, String address) {
-        return encode(of(ReconfigureProto.Kind.REPLACE, seat).setKey(key.key()).setAddress(address));
+    public static Command replace(int replicaId, ClientId key, String address) {
+        return encode(
+                of(ReconfigureProto.Kind.REPLACE, replicaId).setKey(key.key()).setAddress(address));
     }
 
-    public static Command move(int seat, String address) {
-        return encode(of(ReconfigureProto.Kind.MOVE, seat).setAddress(address));
+    public static Command move(int replicaId, String address) {
+        return encode(of(ReconfigureProto.Kind.MOVE, replicaId).setAddress(address));
     }
 
-    public static Command remove(int seat, boolean mayLowerF) {
-        return encode(of(ReconfigureProto.Kind.REMOVE, seat).setMayLowerF(mayLowerF));
+    public static Command remove(int replicaId, boolean mayLowerF) {
+        return encode(of(ReconfigureProto.Kind.REMOVE, replicaId).setMayLowerF(mayLowerF));
     }
 
     public static Command withdraw() {
@@ -127,9 +130,9 @@ public final class AuthorityCommands {
                 .setUpgrade(UpgradeProto.newBuilder().setTag(tag).setVersion(version)));
     }
 
-    /** Asks for the {@link Seating}. Any client may. */
-    public static ByteString seating() {
-        return HostCommand.newBuilder().setSeating(true).build().toByteString();
+    /** Asks for the {@link MembershipStatus}. Any client may. */
+    public static ByteString membershipStatus() {
+        return HostCommand.newBuilder().setMembershipStatus(true).build().toByteString();
     }
 
     /** Asks for the group's {@code FaultRecord}, as a command or as a read. Any client may. */
@@ -147,8 +150,8 @@ public final class AuthorityCommands {
         return HostCommand.newBuilder().setLinksAfter(number).build().toByteString();
     }
 
-    private static ReconfigureProto.Builder of(ReconfigureProto.Kind kind, int seat) {
-        return ReconfigureProto.newBuilder().setKind(kind).setSeat(seat);
+    private static ReconfigureProto.Builder of(ReconfigureProto.Kind kind, int replicaId) {
+        return ReconfigureProto.newBuilder().setKind(kind).setReplicaId(replicaId);
     }
 
     private static Command encode(ReconfigureProto.Builder change) {

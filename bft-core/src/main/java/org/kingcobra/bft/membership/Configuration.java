@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.ConfigurationProto;
-import org.kingcobra.bft.internal.wire.SeatProto;
+import org.kingcobra.bft.internal.wire.MemberProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -35,17 +35,17 @@ public final class Configuration {
      * @param votes false for a learner or a standby, which follows the group and counts towards no quorum
      * @param isStandby whether it waits to replace a convicted voter. A learner votes as soon as it has caught up
      */
-    public record SeatHolder(ClientId key, String address, boolean votes, boolean isStandby) {
+    public record Member(ClientId key, String address, boolean votes, boolean isStandby) {
         /** A voter or a learner. */
-        public SeatHolder(ClientId key, String address, boolean votes) {
+        public Member(ClientId key, String address, boolean votes) {
             this(key, address, votes, /* isStandby= */ false);
         }
 
-        public static SeatHolder standby(ClientId key, String address) {
-            return new SeatHolder(key, address, /* votes= */ false, /* isStandby= */ true);
+        public static Member standby(ClientId key, String address) {
+            return new Member(key, address, /* votes= */ false, /* isStandby= */ true);
         }
 
-        public SeatHolder {
+        public Member {
             checkArgument(!votes || !isStandby, "expected a standby that does not vote");
             checkArgument(
                     address.length() <= ADDRESS_CHARACTERS_MAX && ADDRESS_CHARACTERS.matchesAllOf(address),
@@ -55,52 +55,52 @@ public final class Configuration {
     }
 
     private final long number;
-    private final ImmutableSortedMap<Integer, SeatHolder> seats;
+    private final ImmutableSortedMap<Integer, Member> members;
     private final ImmutableMap<ClientId, Integer> seatsByKey;
     private final ImmutableList<Integer> voters;
     private final GroupSize size;
     private final Optional<Authority> authority;
 
-    /** The seats again, because every vote looks one up. */
-    private final @Nullable SeatHolder[] bySeat;
+    /** The members again, because every vote looks one up. */
+    private final @Nullable Member[] byReplica;
 
     /**
-     * Checks and copies the seats.
+     * Checks and copies the members.
      *
-     * @throws IllegalArgumentException if a seat is out of range, two seats share a key, or none votes
+     * @throws IllegalArgumentException if a seat is out of range, two members share a key, or none votes
      */
-    public Configuration(long number, Map<Integer, SeatHolder> seats, Optional<Authority> authority) {
+    public Configuration(long number, Map<Integer, Member> members, Optional<Authority> authority) {
         this.authority = authority;
         checkArgument(number >= 0, "expected a configuration number from 0, got %s", number);
         this.number = number;
-        this.seats = ImmutableSortedMap.copyOf(seats);
+        this.members = ImmutableSortedMap.copyOf(members);
         ImmutableMap.Builder<ClientId, Integer> byKey = ImmutableMap.builder();
-        this.seats.forEach((seat, holder) -> {
+        this.members.forEach((replicaId, holder) -> {
             checkArgument(
-                    seat >= 0 && seat < GroupSize.MAX_REPLICAS,
+                    replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS,
                     "expected a seat from 0 to %s, got %s",
                     GroupSize.MAX_REPLICAS - 1,
-                    seat);
-            byKey.put(holder.key(), seat);
+                    replicaId);
+            byKey.put(holder.key(), replicaId);
         });
         this.seatsByKey = byKey.buildOrThrow();
         this.voters = ImmutableList.copyOf(
-                Maps.filterValues(this.seats, SeatHolder::votes).keySet());
+                Maps.filterValues(this.members, Member::votes).keySet());
         this.size = new GroupSize(voters.size());
-        this.bySeat = new SeatHolder[this.seats.lastKey() + 1];
-        this.seats.forEach((seat, holder) -> bySeat[seat] = holder);
+        this.byReplica = new Member[this.members.lastKey() + 1];
+        this.members.forEach((replicaId, holder) -> byReplica[replicaId] = holder);
     }
 
-    /** Configuration 0 of a group without an authority: these keys vote in seats 0 to n-1. */
+    /** Configuration 0 of a group without an authority: these keys vote in members 0 to n-1. */
     public static Configuration first(List<ClientId> replicas) {
         return first(replicas, List.of(), Optional.empty());
     }
 
     static Configuration first(List<ClientId> replicas, List<ClientId> standbys, Optional<Authority> authority) {
-        TreeMap<Integer, SeatHolder> seats = new TreeMap<>();
-        replicas.forEach(key -> seats.put(seats.size(), new SeatHolder(key, "", true)));
-        standbys.forEach(key -> seats.put(seats.size(), SeatHolder.standby(key, "")));
-        return new Configuration(0, seats, authority);
+        TreeMap<Integer, Member> members = new TreeMap<>();
+        replicas.forEach(key -> members.put(members.size(), new Member(key, "", true)));
+        standbys.forEach(key -> members.put(members.size(), Member.standby(key, "")));
+        return new Configuration(0, members, authority);
     }
 
     /** Counts a group's configurations. The genesis is 0. */
@@ -119,11 +119,11 @@ public final class Configuration {
     }
 
     /** Voters, learners and standbys. */
-    public SortedMap<Integer, SeatHolder> seats() {
-        return seats;
+    public SortedMap<Integer, Member> members() {
+        return members;
     }
 
-    /** The seats that vote, ascending. */
+    /** The members that vote, ascending. */
     public List<Integer> voters() {
         return voters;
     }
@@ -134,39 +134,39 @@ public final class Configuration {
     }
 
     /** The seat of a voter or learner; -1 for any other key. */
-    public int seatOf(ClientId key) {
-        Integer seat = seatsByKey.get(key);
-        return seat == null ? -1 : seat;
+    public int replicaIdOf(ClientId key) {
+        Integer replicaId = seatsByKey.get(key);
+        return replicaId == null ? -1 : replicaId;
     }
 
-    public Optional<SeatHolder> holder(int seat) {
-        return Optional.ofNullable(find(seat));
+    public Optional<Member> holder(int replicaId) {
+        return Optional.ofNullable(find(replicaId));
     }
 
-    private @Nullable SeatHolder find(int seat) {
-        return seat >= 0 && seat < bySeat.length ? bySeat[seat] : null;
+    private @Nullable Member find(int replicaId) {
+        return replicaId >= 0 && replicaId < byReplica.length ? byReplica[replicaId] : null;
     }
 
-    public Optional<ClientId> key(int seat) {
-        return holder(seat).map(SeatHolder::key);
+    public Optional<ClientId> key(int replicaId) {
+        return holder(replicaId).map(Member::key);
     }
 
-    public boolean votes(int seat) {
-        SeatHolder holder = find(seat);
+    public boolean votes(int replicaId) {
+        Member holder = find(replicaId);
         return holder != null && holder.votes();
     }
 
-    public boolean isStandby(int seat) {
-        SeatHolder holder = find(seat);
+    public boolean isStandby(int replicaId) {
+        Member holder = find(replicaId);
         return holder != null && holder.isStandby();
     }
 
     /** The next configuration, in which a standby votes under its own id, and a voter has left. */
     public Configuration withTakeOver(int voter, int standby) {
-        SeatHolder holder = holder(standby).orElseThrow();
-        TreeMap<Integer, SeatHolder> changed = new TreeMap<>(seats);
+        Member holder = holder(standby).orElseThrow();
+        TreeMap<Integer, Member> changed = new TreeMap<>(members);
         changed.remove(voter);
-        changed.put(standby, new SeatHolder(holder.key(), holder.address(), true));
+        changed.put(standby, new Member(holder.key(), holder.address(), true));
         return new Configuration(number + 1, changed, authority);
     }
 
@@ -176,31 +176,31 @@ public final class Configuration {
     }
 
     /** Whether the same key votes in this seat in both configurations. */
-    public boolean sharesVoter(Configuration other, int seat) {
-        return votes(seat) && other.votes(seat) && key(seat).equals(other.key(seat));
+    public boolean sharesVoter(Configuration other, int replicaId) {
+        return votes(replicaId) && other.votes(replicaId) && key(replicaId).equals(other.key(replicaId));
     }
 
     /** The next configuration, with this holder in one seat. */
-    public Configuration with(int seat, SeatHolder holder) {
-        TreeMap<Integer, SeatHolder> changed = new TreeMap<>(seats);
-        changed.put(seat, holder);
+    public Configuration with(int replicaId, Member holder) {
+        TreeMap<Integer, Member> changed = new TreeMap<>(members);
+        changed.put(replicaId, holder);
         return new Configuration(number + 1, changed, authority);
     }
 
     /** The next configuration, without one seat. */
-    public Configuration without(int seat) {
-        return new Configuration(number + 1, Maps.filterKeys(seats, other -> other != seat), authority);
+    public Configuration without(int replicaId) {
+        return new Configuration(number + 1, Maps.filterKeys(members, other -> other != replicaId), authority);
     }
 
-    /** The next configuration, with the same seats under another authority. */
+    /** The next configuration, with the same members under another authority. */
     public Configuration with(Authority next) {
-        return new Configuration(number + 1, seats, Optional.of(next));
+        return new Configuration(number + 1, members, Optional.of(next));
     }
 
     ConfigurationProto encode() {
         ConfigurationProto.Builder encoded = ConfigurationProto.newBuilder().setNumber(number);
-        seats.forEach((seat, holder) -> encoded.addSeats(SeatProto.newBuilder()
-                .setSeat(seat)
+        members.forEach((replicaId, holder) -> encoded.addMembers(MemberProto.newBuilder()
+                .setReplicaId(replicaId)
                 .setKey(holder.key().key())
                 .setAddress(holder.address())
                 .setVotes(holder.votes())
@@ -210,16 +210,19 @@ public final class Configuration {
     }
 
     static Configuration decode(ConfigurationProto encoded) {
-        ImmutableMap.Builder<Integer, SeatHolder> seats = ImmutableMap.builder();
-        for (SeatProto seat : encoded.getSeatsList()) {
-            seats.put(
-                    seat.getSeat(),
-                    new SeatHolder(
-                            new ClientId(seat.getKey()), seat.getAddress(), seat.getVotes(), seat.getIsStandby()));
+        ImmutableMap.Builder<Integer, Member> members = ImmutableMap.builder();
+        for (MemberProto replicaId : encoded.getMembersList()) {
+            members.put(
+                    replicaId.getReplicaId(),
+                    new Member(
+                            new ClientId(replicaId.getKey()),
+                            replicaId.getAddress(),
+                            replicaId.getVotes(),
+                            replicaId.getIsStandby()));
         }
         return new Configuration(
                 encoded.getNumber(),
-                seats.buildOrThrow(),
+                members.buildOrThrow(),
                 encoded.hasAuthority() ? Optional.of(Authority.decode(encoded.getAuthority())) : Optional.empty());
     }
 
@@ -227,13 +230,13 @@ public final class Configuration {
     public boolean equals(@Nullable Object other) {
         return other instanceof Configuration that
                 && number == that.number
-                && seats.equals(that.seats)
+                && members.equals(that.members)
                 && authority.equals(that.authority);
     }
 
     @Override
     public int hashCode() {
-        return Long.hashCode(number) * 31 + seats.hashCode();
+        return Long.hashCode(number) * 31 + members.hashCode();
     }
 
     @Override

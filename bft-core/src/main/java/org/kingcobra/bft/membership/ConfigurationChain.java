@@ -51,9 +51,9 @@ public final class ConfigurationChain {
             return new ChainLink(configuration, ImmutableSortedMap.of());
         }
 
-        public ChainLink endorsedBy(int seat, ByteString signature) {
+        public ChainLink endorsedBy(int replicaId, ByteString signature) {
             TreeMap<Integer, ByteString> more = new TreeMap<>(signatures);
-            more.put(seat, signature);
+            more.put(replicaId, signature);
             return new ChainLink(configuration, more);
         }
 
@@ -131,7 +131,7 @@ public final class ConfigurationChain {
 
     /** The last configuration in which the key has a seat. */
     public Optional<Configuration> lastWith(ClientId key) {
-        return newestFirst().filter(known -> known.seatOf(key) >= 0).findFirst();
+        return newestFirst().filter(known -> known.replicaIdOf(key) >= 0).findFirst();
     }
 
     /** What voters sign to endorse a configuration. It covers the decoded fields, so no encoding matters. */
@@ -140,8 +140,8 @@ public final class ConfigurationChain {
         List<ClientId> authorityKeys = next.authority().map(Authority::keys).orElse(List.of());
         hasher.add(next.authority().map(Authority::threshold).orElse(0)).add(authorityKeys.size());
         authorityKeys.forEach(key -> hasher.add(key.key()));
-        next.seats()
-                .forEach((seat, holder) -> hasher.add((long) seat)
+        next.members()
+                .forEach((replicaId, holder) -> hasher.add((long) replicaId)
                         .add(holder.key().key())
                         .addSized(ByteString.copyFromUtf8(holder.address()))
                         .add(holder.isStandby() ? 2 : holder.votes() ? 1 : 0));

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -176,7 +176,7 @@ public final class Definition {
      * Sets how many bytes the service's maps and timers may take, in place of {@link #DEFAULT_CAPACITY_BYTES}. An entry
      * counts as its encoding and about 200 bytes, and is charged to the client that created or last enlarged it. A client
      * may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused as
-     * {@link HostStatus#STORAGE_QUOTA_EXHAUSTED}. Every replica needs about this much heap for a full service.
+     * {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}. Every replica needs about this much heap for a full service.
      */
     public void capacity(long bytes) {
         checkArgument(bytes > 0, "expected a capacity of at least 1 byte, got %s", bytes);
@@ -191,7 +191,7 @@ public final class Definition {
 
     /**
      * Counts work beside reading and writing the state, such as a long computation, before it is done. A step is about 20 ns.
-     * A command or query that needs more than about two million steps is refused as {@link HostStatus#TOO_MUCH_WORK}.
+     * A command or query that needs more than about two million steps is refused as {@link CoreStatus#TOO_MUCH_WORK}.
      */
     public void spend(long steps) {
         space().work().spend(steps);

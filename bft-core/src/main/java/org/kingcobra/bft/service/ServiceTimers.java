@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -91,7 +91,7 @@ final class ServiceTimers {
                 cause,
                 () -> "the timer " + service.timerValue(timer.name(), timer.body()),
                 own -> service.runTimer(timer.name(), timer.body(), cause, own));
-        if (reply.is(HostStatus.SERVICE_FAILED)) {
+        if (reply.is(CoreStatus.SERVICE_FAILED)) {
             int doublings = Math.min(timer.failures(), RETRY_DOUBLINGS_MAX);
             long dueMicros = reading.agreedTimeMicros() + (FIRST_RETRY_MICROS << doublings);
             postponed.put(id.number(), dueMicros);

@@ -3,7 +3,7 @@ package org.kingcobra.bft.service;
 import static java.util.Objects.requireNonNull;
 
 import java.util.TreeMap;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.state.Codec;
@@ -66,7 +66,7 @@ final class StorageQuota {
         long free = requireNonNull(capacityByVersion.floorEntry(version)).getValue() - totalBytes.get() - totalGrowth;
         if (held > free) {
             throw new RefusedException(
-                    HostStatus.STORAGE_QUOTA_EXHAUSTED,
+                    CoreStatus.STORAGE_QUOTA_EXHAUSTED,
                     "this client would hold " + held + " bytes, with " + Math.max(0, free)
                             + " left free: remove entries, or raise the service's capacity in a new version");
         }

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Dispatcher;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -213,7 +213,7 @@ final class TypedService implements Dispatcher {
         Handler handler = requireNonNull(inForce(requests, query.name()));
         return handler.declaration().kind() == Kind.QUERY
                 ? state.readOnly(() -> answer(handler, query, null))
-                : Reply.refused(HostStatus.NOT_READABLE, query.name() + " is a command");
+                : Reply.refused(CoreStatus.NOT_READABLE, query.name() + " is a command");
     }
 
     /** The charge and the refusal follow from the bytes and the version alone, so all releases agree on them. */

@@ -29,12 +29,12 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.Attestation;
@@ -70,7 +70,7 @@ public final class ServiceHarness {
     private static final Genesis GENESIS =
             new Genesis(ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]), List.of(REPLICA.id()));
 
-    private final ReplicaHost host;
+    private final BatchExecutor host;
     private final Map<ClientId, Long> operationCounts = new TreeMap<>();
     private final List<TopicEvent> events = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class ServiceHarness {
     private ServiceHarness(List<Mount> mounts) {
         this.mounts = mounts;
         EnvelopeCheck check = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
-        host = new ReplicaHost(GENESIS, check, mounts);
+        host = new BatchExecutor(GENESIS, check, mounts);
     }
 
     public static ServiceHarness with(Mount... mounts) {

@@ -154,11 +154,11 @@ public final class OfflineVerifier {
     /** Tries each key of the seat that the reply names once, newest first. */
     private <T> Optional<T> withEachKey(SignedReply reply, Function<Configuration, Optional<T>> check)
             throws InvalidProtocolBufferException {
-        int seat = Attestation.parseFrom(reply.getAttestation()).getReplica();
+        int replicaId = Attestation.parseFrom(reply.getAttestation()).getReplica();
         Set<ClientId> tried = new TreeSet<>();
         return only.map(Stream::of)
                 .orElseGet(chain::newestFirst)
-                .filter(keys -> keys.key(seat).filter(tried::add).isPresent())
+                .filter(keys -> keys.key(replicaId).filter(tried::add).isPresent())
                 .flatMap(keys -> check.apply(keys).stream())
                 .findFirst();
     }

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -149,7 +149,7 @@ final class ProofCheck {
                 "expected one request with one result");
         OperationResult result = answer.getResults(0);
         Reply reply = new Reply(result.getEffective(), result.getStatus(), result.getResult());
-        checkArgument(!reply.is(HostStatus.AHEAD), "its batch had no room for the request, and did not execute it");
+        checkArgument(!reply.is(CoreStatus.AHEAD), "its batch had no room for the request, and did not execute it");
         return reply;
     }
 
@@ -172,7 +172,7 @@ final class ProofCheck {
     private Signers signers(List<ClientId> keys) {
         checkArgument(keys.stream().distinct().count() == keys.size(), "it counts one signer twice");
         List<Configuration> seated = chain.newestFirst()
-                .filter(known -> keys.stream().allMatch(key -> known.votes(known.seatOf(key))))
+                .filter(known -> keys.stream().allMatch(key -> known.votes(known.replicaIdOf(key))))
                 .toList();
         checkArgument(!seated.isEmpty(), "its signers are not the voters of any one configuration of the group");
         Configuration configuration = seated.stream()
@@ -184,7 +184,9 @@ final class ProofCheck {
         return new Signers(
                 configuration,
                 keys,
-                keys.stream().filter(key -> !newest.votes(newest.seatOf(key))).toList());
+                keys.stream()
+                        .filter(key -> !newest.votes(newest.replicaIdOf(key)))
+                        .toList());
     }
 
     private Culprit faultyVotes(ByteString part) {

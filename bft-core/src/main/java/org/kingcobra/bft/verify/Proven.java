@@ -63,8 +63,8 @@ public sealed interface Proven {
     /**
      * One fault of one key.
      *
-     * @param seat the key's replica id when it signed
+     * @param replicaId the key's replica id when it signed
      * @param sequence the batch that it signed about
      */
-    record Culprit(ClientId key, int seat, ReplicaFault.Kind kind, long sequence) {}
+    record Culprit(ClientId key, int replicaId, ReplicaFault.Kind kind, long sequence) {}
 }

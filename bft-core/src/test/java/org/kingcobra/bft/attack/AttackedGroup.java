@@ -57,12 +57,14 @@ final class AttackedGroup implements AutoCloseable {
                 GroupConfig.Rules.forHeap(512 << 20));
         for (int node = 0; node <= CLIENT; node++) {
             Map<Integer, Address> routes = new TreeMap<>();
-            for (int seat = 0; seat < REPLICAS; seat++) {
-                routes.put(seat, seat == node ? address(seat) : proxy.route(node, seat, address(seat)));
+            for (int replicaId = 0; replicaId < REPLICAS; replicaId++) {
+                routes.put(
+                        replicaId,
+                        replicaId == node ? address(replicaId) : proxy.route(node, replicaId, address(replicaId)));
             }
             views.add(config.withAddresses(routes));
         }
-        IntStream.range(0, REPLICAS).forEach(seat -> keys.add(config.identity("replica-" + seat)));
+        IntStream.range(0, REPLICAS).forEach(replicaId -> keys.add(config.identity("replica-" + replicaId)));
         IntStream.of(2, 1, 0).forEach(this::start);
         client = Clients.connect(views.get(CLIENT), Identities.generate(), ClientOptions.DEFAULT.withTimeouts(500, (int)
                 TIMEOUT.toMillis()));
@@ -71,40 +73,41 @@ final class AttackedGroup implements AutoCloseable {
         assertIntact();
     }
 
-    Address address(int seat) {
-        return requireNonNull(config.addresses().get(seat));
+    Address address(int replicaId) {
+        return requireNonNull(config.addresses().get(replicaId));
     }
 
-    Identity key(int seat) {
-        return keys.get(seat);
+    Identity key(int replicaId) {
+        return keys.get(replicaId);
     }
 
     Digest id() {
         return config.genesis().groupId();
     }
 
-    ReplicaServer replica(int seat) {
-        return requireNonNull(running.get(seat));
+    ReplicaServer replica(int replicaId) {
+        return requireNonNull(running.get(replicaId));
     }
 
-    Path data(int seat) {
-        return config.keyFolder().resolve("data-" + seat);
+    Path data(int replicaId) {
+        return config.keyFolder().resolve("data-" + replicaId);
     }
 
     /** Even seats run format 1 and odd ones format 2. */
-    void start(int seat) {
+    void start(int replicaId) {
         ReplicaOptions options = ReplicaOptions.DEFAULT
-                .withData(data(seat))
-                .withIdentity(key(seat))
+                .withData(data(replicaId))
+                .withIdentity(key(replicaId))
                 .withLimits(LIMITS)
-                .withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.of(1 + seat % 2)));
-        running.computeIfAbsent(seat, down -> Replicas.join(views.get(seat), seat, options, Chronicle.MOUNT));
+                .withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.of(1 + replicaId % 2)));
+        running.computeIfAbsent(
+                replicaId, down -> Replicas.join(views.get(replicaId), replicaId, options, Chronicle.MOUNT));
     }
 
-    void crash(int seat) {
-        replica(seat).crash();
-        replica(seat).close();
-        running.remove(seat);
+    void crash(int replicaId) {
+        replica(replicaId).crash();
+        replica(replicaId).close();
+        running.remove(replicaId);
     }
 
     /** The honest client appends a line. It must get the next place, so nothing else was executed and nothing twice. */
@@ -127,9 +130,9 @@ final class AttackedGroup implements AutoCloseable {
     void assertIntact() {
         await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(() -> running.forEach((seat, replica) -> {
-                    assertTrue(replica.status().ready(), "replica " + seat + " is not ready");
-                    assertEquals(acknowledged, replica.look(Chronicle.class, Chronicle::lines), "replica " + seat);
+                .untilAsserted(() -> running.forEach((replicaId, replica) -> {
+                    assertTrue(replica.status().ready(), "replica " + replicaId + " is not ready");
+                    assertEquals(acknowledged, replica.look(Chronicle.class, Chronicle::lines), "replica " + replicaId);
                 }));
     }
 

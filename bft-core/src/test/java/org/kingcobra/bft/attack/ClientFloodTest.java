@@ -91,11 +91,11 @@ class ClientFloodTest implements TransportHandler {
     }
 
     @Override
-    public void linked(int seat, Connection connection) {}
+    public void linked(int replicaId, Connection connection) {}
 
     @Override
-    public void unlinked(int seat) {}
+    public void unlinked(int replicaId) {}
 
     @Override
-    public void fromReplica(int seat, FrameKind kind, ByteString payload) {}
+    public void fromReplica(int replicaId, FrameKind kind, ByteString payload) {}
 }

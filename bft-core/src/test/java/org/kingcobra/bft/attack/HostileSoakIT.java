@@ -58,8 +58,8 @@ class HostileSoakIT {
     void memoryThreadsAndDescriptorsStayLevel(@TempDir Path folder) throws IOException {
         Random random = new Random(1);
         try (AttackedGroup group = new AttackedGroup(folder)) {
-            for (int seat = 0; seat < AttackedGroup.REPLICAS; seat++) {
-                round(new SocketAttacks(group, seat, random));
+            for (int replicaId = 0; replicaId < AttackedGroup.REPLICAS; replicaId++) {
+                round(new SocketAttacks(group, replicaId, random));
             }
             Usage first = Usage.now();
             System.out.println("after the warm-up: " + first);

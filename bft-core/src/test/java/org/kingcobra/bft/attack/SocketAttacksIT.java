@@ -195,7 +195,7 @@ class SocketAttacksIT {
         await().atMost(AttackedGroup.TIMEOUT).pollInSameThread().until(() -> {
             try (Closer closer = Closer.create()) {
                 List<Intruder> links = IntStream.range(0, AttackedGroup.REPLICAS)
-                        .mapToObj(seat -> closer.register(Intruder.as(group, seat, sender, Lane.CLIENT_LANE)))
+                        .mapToObj(replicaId -> closer.register(Intruder.as(group, replicaId, sender, Lane.CLIENT_LANE)))
                         .toList();
                 links.forEach(link -> link.send(FrameKind.REQUEST, envelope));
                 return links.get(0).receive(FrameKind.REPLY).isPresent();
@@ -221,27 +221,27 @@ class SocketAttacksIT {
     @Test
     void aThiefOfTheLeadersKeyDividesNobodyAndIsConvicted() throws IOException {
         Slot regency = regency(0);
-        int seat = leader(regency);
-        stolenSeats.add(seat);
+        int replicaId = leader(regency);
+        stolenSeats.add(replicaId);
         Membership keys = signers();
         List<Batch> batches =
                 List.of(Batch.of(List.of(attacks.forgedEnvelope())), Batch.of(List.of(attacks.noise(50))), Batch.EMPTY);
         try (Closer closer = Closer.create()) {
             for (int other = 0; other < batches.size(); other++) {
-                int target = (seat + 1 + other) % AttackedGroup.REPLICAS;
-                Intruder thief = closer.register(Intruder.as(group, target, group.key(seat), Lane.ORDER_LANE));
+                int target = (replicaId + 1 + other) % AttackedGroup.REPLICAS;
+                Intruder thief = closer.register(Intruder.as(group, target, group.key(replicaId), Lane.ORDER_LANE));
                 long executed = group.replica(target).status().sequence();
                 Batch own = batches.get(other);
                 for (long sequence = executed + 1; sequence <= executed + 8; sequence++) {
                     Slot slot = regency.at(sequence);
                     thief.send(new Message.Propose(
-                            keys.sign(seat, group.key(seat), SignedKind.PROPOSE, slot, own.digest()), own));
+                            keys.sign(replicaId, group.key(replicaId), SignedKind.PROPOSE, slot, own.digest()), own));
                     batches.forEach(batch -> thief.send(new Message.VoteMessage(
-                            keys.sign(seat, group.key(seat), SignedKind.WRITE, slot, batch.digest()))));
+                            keys.sign(replicaId, group.key(replicaId), SignedKind.WRITE, slot, batch.digest()))));
                 }
             }
             group.work();
-            await().atMost(AttackedGroup.TIMEOUT).until(() -> convicted().contains(seat));
+            await().atMost(AttackedGroup.TIMEOUT).until(() -> convicted().contains(replicaId));
         }
     }
 
@@ -316,8 +316,8 @@ class SocketAttacksIT {
     @Test
     void impossibleOperationNumbersExecuteNothing() throws IOException {
         Identity sender = Identities.generate();
-        for (int seat = 0; seat < AttackedGroup.REPLICAS; seat++) {
-            try (Intruder link = Intruder.as(group, seat, sender, Lane.CLIENT_LANE)) {
+        for (int replicaId = 0; replicaId < AttackedGroup.REPLICAS; replicaId++) {
+            try (Intruder link = Intruder.as(group, replicaId, sender, Lane.CLIENT_LANE)) {
                 for (long number : List.of(0L, -1L, Long.MAX_VALUE / 2, Long.MAX_VALUE)) {
                     link.send(
                             FrameKind.REQUEST, attacks.envelope(sender, number, List.of(Chronicle.line("impossible"))));
@@ -341,13 +341,14 @@ class SocketAttacksIT {
     }
 
     /** A replica sends its STATUS on each new link. */
-    private Slot regency(int seat) {
+    private Slot regency(int replicaId) {
         return await().atMost(AttackedGroup.TIMEOUT)
                 .pollInSameThread()
                 .ignoreException(NoSuchElementException.class)
                 .until(
                         () -> {
-                            try (Intruder peer = Intruder.as(group, seat, group.key(seat + 1), Lane.ORDER_LANE)) {
+                            try (Intruder peer =
+                                    Intruder.as(group, replicaId, group.key(replicaId + 1), Lane.ORDER_LANE)) {
                                 return Stream.generate(() -> peer.receive(FrameKind.ORDERING)
                                                 .flatMap(MessageCodec::decode)
                                                 .orElseThrow())

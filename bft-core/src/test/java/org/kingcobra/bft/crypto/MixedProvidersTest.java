@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.runtime.Counter;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
@@ -37,17 +37,17 @@ class MixedProvidersTest {
                 envelopes.add(envelope(torsion + 1, inKey, torsion));
             }
         }
-        List<ReplicaHost> hosts = SignatureRuleTest.providers().stream()
+        List<BatchExecutor> hosts = SignatureRuleTest.providers().stream()
                 .map(Ed25519::new)
                 .map(scheme -> new EnvelopeCheck(GENESIS.groupId(), scheme))
-                .map(check -> new ReplicaHost(GENESIS, check, List.of(Mount.of(Counter::new))))
+                .map(check -> new BatchExecutor(GENESIS, check, List.of(Mount.of(Counter::new))))
                 .toList();
         List<Integer> executed = hosts.stream()
                 .map(host ->
                         host.apply(DecidedBatch.wrapping(1, envelopes)).leaves().size())
                 .toList();
-        assertEquals(1, hosts.stream().map(ReplicaHost::chainHead).distinct().count());
-        assertEquals(1, hosts.stream().map(ReplicaHost::stateRoots).distinct().count());
+        assertEquals(1, hosts.stream().map(BatchExecutor::chainHead).distinct().count());
+        assertEquals(1, hosts.stream().map(BatchExecutor::stateRoots).distinct().count());
         assertEquals(1, executed.get(0)); // the one without torsion
     }
 

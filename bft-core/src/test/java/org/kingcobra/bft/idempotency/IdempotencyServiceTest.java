@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -64,7 +64,7 @@ class IdempotencyServiceTest {
     }
 
     private static RecordRefusal refusal(String id, String note) {
-        return new RecordRefusal(key(id), note, Reply.refused(HostStatus.REFUSED));
+        return new RecordRefusal(key(id), note, Reply.refused(CoreStatus.REFUSED));
     }
 
     private static void assertRefused(IdempotencyStatus reason, Answer<?> answer) {

@@ -13,7 +13,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Leases;
@@ -86,7 +86,7 @@ class ServiceMapTest {
             Answer<Done> answer =
                     client.submit(new Put(new Line(order, added), 800)).join();
             if (!answer.isDone()) {
-                assertTrue(answer.is(HostStatus.STORAGE_QUOTA_EXHAUSTED), answer::toString);
+                assertTrue(answer.is(CoreStatus.STORAGE_QUOTA_EXHAUSTED), answer::toString);
                 return added;
             }
         }
@@ -143,7 +143,7 @@ class ServiceMapTest {
         assertTrue(harness.client("mallory")
                 .submit(new Put(new Line("shared", 0), 17_000))
                 .join()
-                .is(HostStatus.STORAGE_QUOTA_EXHAUSTED));
+                .is(CoreStatus.STORAGE_QUOTA_EXHAUSTED));
         harness.client("mallory").call(new Put(new Line("shared", 0), 15_000));
         assertEquals(8, fill(harness.client("alice"), "a"));
     }
@@ -152,12 +152,12 @@ class ServiceMapTest {
     void writesAndScansAreChargedWithoutTheAuthor() {
         ServiceHarness harness = store(1 << 30);
         Client alice = harness.client("alice");
-        assertTrue(alice.submit(new Fill(Integer.MAX_VALUE)).join().is(HostStatus.TOO_MUCH_WORK));
+        assertTrue(alice.submit(new Fill(Integer.MAX_VALUE)).join().is(CoreStatus.TOO_MUCH_WORK));
         assertEquals(0, alice.call(new CountAll()));
         for (int i = 0; i < 7; i++) {
             alice.call(new Fill(10_000));
         }
-        assertTrue(alice.submit(new CountAll()).join().is(HostStatus.TOO_MUCH_WORK));
+        assertTrue(alice.submit(new CountAll()).join().is(CoreStatus.TOO_MUCH_WORK));
     }
 
     @Test

@@ -15,7 +15,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
@@ -139,7 +139,7 @@ class TypedServiceTest {
         SortedMap<String, Digest> before = harness.stateRoots();
         assertTrue(alice.submit(new Buy(11, Ending.WELL)).join().is(Refusal.NO_FUNDS));
         assertTrue(alice.submit(new Buy(4, Ending.REFUSED)).join().is(Refusal.CLOSED));
-        assertTrue(alice.submit(new Buy(4, Ending.THROWN)).join().is(HostStatus.SERVICE_FAILED));
+        assertTrue(alice.submit(new Buy(4, Ending.THROWN)).join().is(CoreStatus.SERVICE_FAILED));
         harness.advance(Duration.ofSeconds(5));
         assertEquals(before.get("bank"), harness.stateRoots().get("bank"));
         assertEquals(before.get("shop"), harness.stateRoots().get("shop"));
@@ -226,7 +226,7 @@ class TypedServiceTest {
                 .toString()
                 .contains("balances"));
         assertTrue(alice.read(NamedRequest.TAG, NamedRequest.payloadOf(new Credit("bob", 1)))
-                .is(HostStatus.NOT_READABLE));
+                .is(CoreStatus.NOT_READABLE));
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
@@ -120,7 +120,7 @@ class EventNetServiceTest {
         refused(EventNetStatus.EVENT_UNKNOWN, ALICE, append(0, new EventId(0, 1)));
         refused(EventNetStatus.NOT_THE_NET_OWNER, BOB, new DeleteNet(NET));
         refused(
-                HostStatus.MALFORMED_COMMAND,
+                CoreStatus.MALFORMED_COMMAND,
                 ALICE,
                 new NamedRequest(
                                 "eventnet.AppendEvent",

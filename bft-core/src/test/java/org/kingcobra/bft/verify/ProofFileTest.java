@@ -43,8 +43,8 @@ class ProofFileTest {
     private static final ByteString TRUTH = Replies.reply(ALICE.id(), 1, "truth");
     private static final ByteString LIE = Replies.reply(ALICE.id(), 1, "lie");
 
-    private static ConfigurationChain replacing(int seat, Identity by) {
-        Configuration next = CHAIN.newest().with(seat, new Configuration.SeatHolder(by.id(), "", true));
+    private static ConfigurationChain replacing(int replicaId, Identity by) {
+        Configuration next = CHAIN.newest().with(replicaId, new Configuration.Member(by.id(), "", true));
         ChainLink link = ChainLink.unsigned(next);
         for (int voter = 1; voter < 4; voter++) {
             link = link.endorsedBy(voter, REPLICAS.get(voter).sign(CHAIN.statement(next)));

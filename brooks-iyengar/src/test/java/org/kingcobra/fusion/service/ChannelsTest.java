@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Identity;
@@ -264,7 +264,7 @@ class ChannelsTest {
         String legal = NamedRequest.payloadOf(new ReconfigureChannel(ROOM, rules(4, 1)))
                 .toString(ISO_8859_1);
         ByteString illegal = ByteString.copyFrom(legal.replace("S4\u0018\u0001", "S4\u0018\u0002"), ISO_8859_1);
-        assertTrue(rig.execute(OWNER, illegal).is(HostStatus.MALFORMED_COMMAND));
+        assertTrue(rig.execute(OWNER, illegal).is(CoreStatus.MALFORMED_COMMAND));
         assertEquals(
                 Optional.of(FusionConfig.first(ROOM, OWNER.id(), rules(4, 1))),
                 rig.service().config(ROOM));
@@ -282,7 +282,7 @@ class ChannelsTest {
     void aCommandThatDoesNotDecodeIsMalformed() {
         for (ByteString body : List.of(ByteString.copyFromUtf8("\u0001garbage"), ByteString.EMPTY)) {
             assertTrue(rig.execute(OWNER, new NamedRequest("fusion.CreateChannel", body).encode())
-                    .is(HostStatus.MALFORMED_COMMAND));
+                    .is(CoreStatus.MALFORMED_COMMAND));
         }
     }
 }

@@ -19,7 +19,7 @@ import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
@@ -130,7 +130,7 @@ class DecodingProperties {
         pages.set(place % pages.size(), Page.of(ByteString.copyFrom(bytes)));
         SortedMap<String, Digest> roots = busy.harness.stateRoots();
         try {
-            busy.harness.unwrap(ReplicaHost.class).restore(new StateImage(state.summary(), pages));
+            busy.harness.unwrap(BatchExecutor.class).restore(new StateImage(state.summary(), pages));
             busy.harness.stateRoots();
         } catch (MalformedStateException e) {
             assertTrue(!roots.isEmpty());

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.EvidenceClass;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
@@ -294,6 +294,6 @@ class EvidenceTest {
         assertTrue(rig.execute(STRANGER, new GetEvidence("nowhere", sensor(1).id()))
                 .is(FusionStatus.UNKNOWN_CHANNEL));
         ByteString shortKey = new NamedRequest("fusion.GetEvidence", ByteString.fromHex("0a04726f6f6d120101")).encode();
-        assertTrue(rig.execute(STRANGER, shortKey).is(HostStatus.MALFORMED_COMMAND));
+        assertTrue(rig.execute(STRANGER, shortKey).is(CoreStatus.MALFORMED_COMMAND));
     }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client.TopicEvent;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -141,7 +141,7 @@ class RoundsTest {
         ByteString body = RecordCodec.of(Unchecked.class).encode(new Unchecked(ROOM, endless));
         assertTrue(FusionRig.of(1, 0)
                 .execute(OWNER, new NamedRequest("fusion.CloseRounds", body).encode())
-                .is(HostStatus.MALFORMED_COMMAND));
+                .is(CoreStatus.MALFORMED_COMMAND));
     }
 
     @Test

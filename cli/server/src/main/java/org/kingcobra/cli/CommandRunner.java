@@ -41,18 +41,19 @@ import picocli.CommandLine.TypeConversionException;
 public final class CommandRunner {
     private final List<CommandGroup> groups;
 
-/** @param groups in the order of the help */
-public CommandRunner(List<CommandGroup> groups) {
-this.groups = List.copyOf(groups);
-}
+    /** @param groups in the order of the help */
+    public CommandRunner(List<CommandGroup> groups) {
+        this.groups = List.copyOf(groups);
+    }
 
-/** A runner with further subcommands, which the help lists after these. */
-public CommandRunner with(CommandGroup... further) {
-return new CommandRunner(Stream.concat(groups.stream(), Stream.of(further)).toList());
-}
+    /** A runner with further subcommands, which the help lists after these. */
+    public CommandRunner with(CommandGroup... further) {
+        return new CommandRunner(
+                Stream.concat(groups.stream(), Stream.of(further)).toList());
+    }
 
-/** Runs one command line on the standard streams, and ends the process with its exit status. */
-public void runAndExit(String... arguments) {
+    /** Runs one command line on the standard streams, and ends the process with its exit status. */
+    public void runAndExit(String... arguments) {
         if (keepsRunning(List.of(arguments))) {
             prepareServer();
         }
@@ -83,37 +84,44 @@ public void runAndExit(String... arguments) {
 
     /** Runs one command line and returns its exit status. */
     public int run(PrintWriter out, PrintWriter err, String... arguments) {
-CommandLine line = new CommandLine(this);
-needed(arguments).forEach(line::addSubcommand);
-line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
-line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, this::listCommands);
+        return parser(arguments).setOut(out).setErr(err).execute(arguments);
+    }
+
+    /** A parser that knows the subcommand of these arguments, or else all. */
+    public CommandLine parser(String... arguments) {
+        CommandLine line = new CommandLine(this);
+        needed(arguments).forEach(line::addSubcommand);
+        line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+        line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, this::listCommands);
         failWithGroupFailed(line);
         return line.registerConverter(int.class, CommandRunner::smallNumber)
                 .registerConverter(Integer.class, CommandRunner::smallNumber)
                 .registerConverter(long.class, text -> number(text, Long.MIN_VALUE, Long.MAX_VALUE))
-                .setOut(out)
-                .setErr(err)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(CommandRunner::explainUsage)
-                .setExecutionExceptionHandler(CommandRunner::explainFailure)
-                .execute(arguments);
+                .setExecutionExceptionHandler(CommandRunner::explainFailure);
     }
 
     /** The subcommand that is named, or else all. Reading the options of all takes a tenth of a replica's start. */
     private List<Class<?>> needed(String... arguments) {
-List<Class<?>> all = groups.stream().flatMap(group -> group.commands().stream()).toList();
-List<Class<?>> named = all.stream().filter(command -> arguments.length > 0 && CommandGroup.nameOf(command).equals(arguments[0])).toList();
-return named.isEmpty() ? all : named;
-}
+        List<Class<?>> all =
+                groups.stream().flatMap(group -> group.commands().stream()).toList();
+        List<Class<?>> named = all.stream()
+                .filter(command ->
+                        arguments.length > 0 && CommandGroup.nameOf(command).equals(arguments[0]))
+                .toList();
+        return named.isEmpty() ? all : named;
+    }
 
-private String listCommands(CommandLine.Help help) {
-StringBuilder text = new StringBuilder();
-for (CommandGroup group : groups) {
-List<String> names = Lists.transform(group.commands(), CommandGroup::nameOf);
-text.append(help.createHeading("%n%s:%n", group.heading())).append(help.commandList(Maps.toMap(names, help.subcommands()::get)));
-}
-return text + help.createHeading("%n'kingcobra help COMMAND' explains one command.%n");
-}
+    private String listCommands(CommandLine.Help help) {
+        StringBuilder text = new StringBuilder();
+        for (CommandGroup group : groups) {
+            List<String> names = Lists.transform(group.commands(), CommandGroup::nameOf);
+            text.append(help.createHeading("%n%s:%n", group.heading()))
+                    .append(help.commandList(Maps.toMap(names, help.subcommands()::get)));
+        }
+        return text + help.createHeading("%n'kingcobra help COMMAND' explains one command.%n");
+    }
 
     private static int smallNumber(String text) {
         return Math.toIntExact(number(text, Integer.MIN_VALUE, Integer.MAX_VALUE));

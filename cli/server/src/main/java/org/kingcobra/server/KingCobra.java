@@ -21,9 +21,23 @@ import org.kingcobra.cli.group.StatusCommand;
 /** The entry point of the server's archive: the commands that run and operate a group. */
 public final class KingCobra {
     public static final CommandRunner COMMANDS = new CommandRunner(List.of(
-        CommandGroup.of("Run a group", InitCommand.class, ReplicaCommand.class, StatusCommand.class, ClientCommand.class, GatewayCommand.class, SchemaCommand.class, VersionCommand.class),
-        CommandGroup.of("Change and recover a group", ReconfigureCommand.class, BackupCommand.class, RecoverCommand.class),
-        CommandGroup.of("Find corrupt nodes", ConvictionsCommand.class, VerifyCommand.class, AuditCommand.class, ArbiterCommand.class)));
+            CommandGroup.of(
+                    "Run a group",
+                    InitCommand.class,
+                    ReplicaCommand.class,
+                    StatusCommand.class,
+                    ClientCommand.class,
+                    GatewayCommand.class,
+                    SchemaCommand.class,
+                    VersionCommand.class),
+            CommandGroup.of(
+                    "Change and recover a group", ReconfigureCommand.class, BackupCommand.class, RecoverCommand.class),
+            CommandGroup.of(
+                    "Find corrupt nodes",
+                    ConvictionsCommand.class,
+                    VerifyCommand.class,
+                    AuditCommand.class,
+                    ArbiterCommand.class)));
 
     private KingCobra() {}
 

@@ -23,24 +23,28 @@ class CommandRunnerTest {
             new OperationId(Identities.wellKnown("somebody").id(), 7), 15_000);
 
     /** The failure that {@link Failing} throws. */
-private static final AtomicReference<RuntimeException> FAILURE = new AtomicReference<>();
+    private static final AtomicReference<RuntimeException> FAILURE = new AtomicReference<>();
 
-@Command(name = "fail")
-static final class Failing implements Callable<Integer> {
-@Override
-public Integer call() {
-throw requireNonNull(FAILURE.get());
-}
-}
+    @Command(name = "fail")
+    static final class Failing implements Callable<Integer> {
+        @Override
+        public Integer call() {
+            throw requireNonNull(FAILURE.get());
+        }
+    }
 
-@Test
-void theHelpListsTheCommandsOfARunningGroupFirst() {
-List<String> headings = CommandRun.of("--help").lines().stream().filter(line -> line.matches("[A-Z][a-z ]+:")).toList();
-assertEquals(List.of("Run a group:", "Change and recover a group:", "Find corrupt nodes:", "Exit status:"), headings);
-}
+    @Test
+    void theHelpListsTheCommandsOfARunningGroupFirst() {
+        List<String> headings = CommandRun.of("--help").lines().stream()
+                .filter(line -> line.matches("[A-Z][a-z ]+:"))
+                .toList();
+        assertEquals(
+                List.of("Run a group:", "Change and recover a group:", "Find corrupt nodes:", "Exit status:"),
+                headings);
+    }
 
-@Test
-void aGroupThatDoesNotAnswerEndsWithOneLineAndNoStackTrace() {
+    @Test
+    void aGroupThatDoesNotAnswerEndsWithOneLineAndNoStackTrace() {
         assertIsOneLine(silence);
     }
 
@@ -59,7 +63,8 @@ void aGroupThatDoesNotAnswerEndsWithOneLineAndNoStackTrace() {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         FAILURE.set(thrown);
-int status = new CommandRunner(List.of(CommandGroup.of("Fail", Failing.class))).run( new PrintWriter(out, true), new PrintWriter(err, true), "fail");
+        int status = new CommandRunner(List.of(CommandGroup.of("Fail", Failing.class)))
+                .run(new PrintWriter(out, true), new PrintWriter(err, true), "fail");
         assertEquals(ExitCode.GROUP_FAILED, status);
         assertEquals("", out.toString());
         assertEquals("kingcobra: " + silence.getMessage() + "\n", err.toString());

@@ -4,7 +4,7 @@ import org.kingcobra.server.KingCobra;
 
 /** The commands that {@link CommandRun} knows in this module. */
 final class TestedCommands {
-static final CommandRunner ALL = KingCobra.COMMANDS;
+    static final CommandRunner ALL = KingCobra.COMMANDS;
 
-private TestedCommands() {}
+    private TestedCommands() {}
 }

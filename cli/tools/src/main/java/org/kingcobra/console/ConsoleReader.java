@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
@@ -117,7 +117,7 @@ public final class ConsoleReader {
     }
 
     private <R> Optional<R> ifMounted(Query<R> query) {
-        return unless(query, HostStatus.UNKNOWN_REQUEST, HostStatus.UNKNOWN_SERVICE);
+        return unless(query, CoreStatus.UNKNOWN_REQUEST, CoreStatus.UNKNOWN_SERVICE);
     }
 
     private <R> Optional<R> unless(Query<R> query, Enum<?>... refusals) {

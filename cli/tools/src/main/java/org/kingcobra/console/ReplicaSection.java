@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.GroupStatus.SeatStatus;
+import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
@@ -30,7 +30,7 @@ final class ReplicaSection {
 
     Section section() {
         SortedMap<Integer, ClientId> keys = new TreeMap<>();
-        seats().forEach(seat -> keys.put(seat.id(), seat.key()));
+        seats().forEach(replicaId -> keys.put(replicaId.id(), replicaId.key()));
         entries().forEach(entry -> keys.put(entry.id(), entry.key()));
         return new Section(
                 "replicas",
@@ -62,8 +62,8 @@ final class ReplicaSection {
     private static String progress(GroupStatus status) {
         int needed = status.size().oneCorrect();
         List<SelfReport> reports = status.replicas().stream()
-                .filter(SeatStatus::votes)
-                .flatMap(seat -> seat.report().stream())
+                .filter(MemberStatus::votes)
+                .flatMap(replicaId -> replicaId.report().stream())
                 .sorted(Comparator.comparingLong(SelfReport::sequence).reversed())
                 .toList();
         if (reports.size() < needed) {
@@ -85,7 +85,8 @@ final class ReplicaSection {
     /** How many more faults the group tolerates. A voter counts against f if it is convicted or not ready. */
     Html health() {
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
-        long absent = seats().filter(seat -> seat.votes() && !seat.isReady() && !convicted.contains(seat.id()))
+        long absent = seats().filter(
+                        replicaId -> replicaId.votes() && !replicaId.isReady() && !convicted.contains(replicaId.id()))
                 .count();
         return size().map(size -> {
                     long left = size.f() - convicted.size() - absent;
@@ -110,7 +111,7 @@ final class ReplicaSection {
     private Html card(int id, ClientId key) {
         Optional<FaultRecord.Entry> entry =
                 entries().filter(each -> each.key().equals(key)).findFirst();
-        Optional<SeatStatus> seat =
+        Optional<MemberStatus> replicaId =
                 seats().filter(each -> each.key().equals(key)).findFirst();
         boolean isConvicted = entry.filter(FaultRecord.Entry::isConvicted).isPresent();
         boolean isLeader = status.filter(reports -> reports.leader().equals(OptionalInt.of(id)))
@@ -128,24 +129,24 @@ final class ReplicaSection {
                 Html.when(
                         entry.filter(FaultRecord.Entry::isSkipped).isPresent(),
                         "<span class='badge'>never leads</span>"),
-                seat.map(this::report));
+                replicaId.map(this::report));
     }
 
-    private Html report(SeatStatus seat) {
-        if (seat.report().isEmpty()) {
+    private Html report(MemberStatus replicaId) {
+        if (replicaId.report().isEmpty()) {
             return Html.of(
                     "<div class='report'><span class='health bad'>no answer</span><small>{}: {}</small></div>",
-                    seat.address(),
-                    seat.problem());
+                    replicaId.address(),
+                    replicaId.problem());
         }
-        SelfReport report = seat.report().get();
+        SelfReport report = replicaId.report().get();
         return Html.of(
                 "<div class='report'><span class='claim'>own claim</span><span class='health {}'>{}</span><small>batch {}</small><small>head <code>{}</code></small><small>{}</small></div>",
-                seat.isReady() ? "good" : "warn",
-                seat.health().map(ReplicaSection::words),
+                replicaId.isReady() ? "good" : "warn",
+                replicaId.health().map(ReplicaSection::words),
                 Html.number(report.sequence()),
                 report.chainHead().abbreviated(),
-                seat.address());
+                replicaId.address());
     }
 
     /** The consequence for a convicted replica. */
@@ -171,7 +172,7 @@ final class ReplicaSection {
         return record.stream().flatMap(each -> each.replicas().stream());
     }
 
-    private Stream<SeatStatus> seats() {
+    private Stream<MemberStatus> seats() {
         return status.stream().flatMap(each -> each.replicas().stream());
     }
 }

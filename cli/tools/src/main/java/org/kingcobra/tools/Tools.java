@@ -17,8 +17,17 @@ import org.kingcobra.server.KingCobra;
 /** The server's commands, and those that show and analyse. */
 public final class Tools {
     public static final CommandRunner COMMANDS = KingCobra.COMMANDS.with(
-        CommandGroup.of("See a group at work", ConsoleCommand.class, DemoCommand.class),
-        CommandGroup.of("Analyse data", FuseCommand.class, FlowCommand.class, ExportCommand.class, MeritCommand.class, EquilibriumCommand.class, EventNetCommand.class, ImportQueueCommand.class, ImportLedgerCommand.class));
+            CommandGroup.of("See a group at work", ConsoleCommand.class, DemoCommand.class),
+            CommandGroup.of(
+                    "Analyse data",
+                    FuseCommand.class,
+                    FlowCommand.class,
+                    ExportCommand.class,
+                    MeritCommand.class,
+                    EquilibriumCommand.class,
+                    EventNetCommand.class,
+                    ImportQueueCommand.class,
+                    ImportLedgerCommand.class));
 
     private Tools() {}
 

@@ -4,7 +4,7 @@ import org.kingcobra.tools.Tools;
 
 /** The commands that {@link CommandRun} knows in this module. */
 final class TestedCommands {
-static final CommandRunner ALL = Tools.COMMANDS;
+    static final CommandRunner ALL = Tools.COMMANDS;
 
-private TestedCommands() {}
+    private TestedCommands() {}
 }

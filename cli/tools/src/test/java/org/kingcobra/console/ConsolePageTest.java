@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.GroupStatus.SeatStatus;
+import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics;
@@ -187,8 +187,8 @@ class ConsolePageTest {
 
     @Test
     void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
-        List<SeatStatus> seats = IntStream.range(0, 4)
-                .mapToObj(id -> new SeatStatus(
+        List<MemberStatus> seats = IntStream.range(0, 4)
+                .mapToObj(id -> new MemberStatus(
                         id,
                         ConsoleTown.key("replica " + id),
                         "host",

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
@@ -131,7 +131,7 @@ class StockExchangeTest {
         spends.addAll(Collections.nCopies(3_000, new Spend(coins.get(0), 0, ANN.id())));
 
         assertTrue(replica.execute(ANN, Ledger.TAG, LedgerCommands.transferBatch(spends))
-                .is(HostStatus.TOO_MUCH_WORK));
+                .is(CoreStatus.TOO_MUCH_WORK));
         assertTrue(done(as(BOB).buy("KC", 1, 1, bid, GOOD_TILL_CANCELLED)).rests());
     }
 

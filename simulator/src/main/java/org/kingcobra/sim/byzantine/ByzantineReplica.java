@@ -34,18 +34,18 @@ public final class ByzantineReplica {
 
     private final Place place;
     private final Map<Digest, ByteString> envelopes = new LinkedHashMap<>();
-    private final Seat seat;
+    private final BehaviourContext replicaId;
     private final Map<Behaviour, Misbehaviour> behaviours = new LinkedHashMap<>();
     private boolean isAwake;
 
     public ByzantineReplica(Place place) {
         this.place = place;
-        this.seat = new Seat(place);
+        this.replicaId = new BehaviourContext(place);
     }
 
     /** Behaves like this from now on, whatever else it does already. */
     public void begin(Behaviour behaviour) {
-        behaviours.put(behaviour, Misbehaviour.of(behaviour, seat));
+        behaviours.put(behaviour, Misbehaviour.of(behaviour, replicaId));
         if (!isAwake) {
             isAwake = true;
             place.after(initiativeMicros(), this::wake);
@@ -105,9 +105,9 @@ public final class ByzantineReplica {
         if (whole instanceof Message.ProposeDigests && !behaviours.isEmpty()) {
             return; // The protocol repeats it with its batch.
         }
-        seat.see(whole);
+        replicaId.see(whole);
         for (Message said : falsified(whole, (misbehaviour, message) -> misbehaviour.instead(to, message))) {
-            boolean isByDigest = honest instanceof Message.ProposeDigests && seat.onceIn(2);
+            boolean isByDigest = honest instanceof Message.ProposeDigests && replicaId.onceIn(2);
             place.send(to, isByDigest && said instanceof Message.Propose propose ? propose.inlineUpTo(0) : said);
         }
     }
@@ -176,9 +176,9 @@ public final class ByzantineReplica {
             keep(forward.envelope());
         }
         Message whole = withBatch(message);
-        seat.see(whole);
+        replicaId.see(whole);
         letEach(misbehaviour -> misbehaviour.heard(from, whole));
-        return Votes.in(message).filter(seat::isOwn).isEmpty();
+        return Votes.in(message).filter(replicaId::isOwn).isEmpty();
     }
 
     /** This came from a peer; the honest protocol hears it as well. */
@@ -188,7 +188,7 @@ public final class ByzantineReplica {
 
     /** This came from a client. Returns whether the honest protocol gets it as well. */
     public boolean requested(int client, ByteString envelope) {
-        seat.envelopes.add(envelope);
+        replicaId.envelopes.add(envelope);
         keep(envelope);
         letEach(misbehaviour -> misbehaviour.requested(client, envelope));
         behaviours.forEach((behaviour, misbehaviour) -> noteIf(!misbehaviour.takesRequests(), behaviour));
@@ -197,7 +197,7 @@ public final class ByzantineReplica {
 
     /** All that an attacker who has taken over a replica has got: its key, its links, time, and chance to choose by. */
     public interface Place {
-        int seat();
+        int replicaId();
 
         Membership membership();
 

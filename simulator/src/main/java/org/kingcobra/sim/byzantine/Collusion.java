@@ -23,19 +23,19 @@ import org.kingcobra.bft.model.Digest;
  * whom it was told to, and to nobody do they show what the other side holds.
  */
 final class Collusion implements Misbehaviour {
-    private final Seat seat;
+    private final BehaviourContext replicaId;
     private final Plot plot;
     private final Concealment concealment;
 
-    private Collusion(Seat seat) {
-        this.seat = seat;
-        this.plot = seat.place.plot();
-        this.concealment = new Concealment(seat, plot);
+    private Collusion(BehaviourContext replicaId) {
+        this.replicaId = replicaId;
+        this.plot = replicaId.place.plot();
+        this.concealment = new Concealment(replicaId, plot);
     }
 
-    static Collusion joined(Seat seat) {
-        Collusion colluder = new Collusion(seat);
-        colluder.plot.join(seat.number(), colluder);
+    static Collusion joined(BehaviourContext replicaId) {
+        Collusion colluder = new Collusion(replicaId);
+        colluder.plot.join(replicaId.number(), colluder);
         return colluder;
     }
 
@@ -45,19 +45,19 @@ final class Collusion implements Misbehaviour {
             return List.of(
                     proposed(propose).<Message>map(split -> split.told(to)).orElse(honest));
         }
-        if (honest instanceof Message.VoteMessage cast && seat.isOwn(cast.vote())) {
+        if (honest instanceof Message.VoteMessage cast && replicaId.isOwn(cast.vote())) {
             Vote vote = cast.vote();
             return plot.at(vote.slot())
                     .map(split -> voted(split, vote.kind(), to))
                     .orElse(List.of(honest));
         }
         if (honest instanceof Message.Decided decided) {
-            return isOfTheOtherSide(decided.certificate(), to) ? Seat.nothing() : List.of(honest);
+            return isOfTheOtherSide(decided.certificate(), to) ? BehaviourContext.nothing() : List.of(honest);
         }
         if (honest instanceof Message.StopData stopData) {
             return List.of(new Message.StopData(concealment.shown(stopData.data(), to)));
         }
-        if (honest instanceof Message.Sync sync && seat.isOwn(sync.vote())) {
+        if (honest instanceof Message.Sync sync && replicaId.isOwn(sync.vote())) {
             return concealment.instead(sync);
         }
         return List.of(honest);
@@ -73,32 +73,34 @@ final class Collusion implements Misbehaviour {
     /** What has become of it: its own is agreed on with the others, who vote for it before anybody else does. */
     private Optional<Plot.Split> proposed(Message.Propose propose) {
         Optional<Plot.Split> known = plot.at(propose.vote().slot());
-        if (known.isPresent() || !seat.isOwn(propose.vote())) {
+        if (known.isPresent() || !replicaId.isOwn(propose.vote())) {
             return known;
         }
-        Optional<Plot.Split> made = plot.divide(seat, propose);
+        Optional<Plot.Split> made = plot.divide(replicaId, propose);
         made.ifPresent(split -> plot.colluders().forEach(colluder -> colluder.support(split)));
-        made.filter(Plot.Split::isForOne).ifPresent(split -> plot.soon(seat, () -> leave(split.slot())));
+        made.filter(Plot.Split::isForOne).ifPresent(split -> plot.soon(replicaId, () -> leave(split.slot())));
         return made;
     }
 
     private void support(Plot.Split split) {
-        for (int to = 0; to < seat.replicas(); to++) {
+        for (int to = 0; to < replicaId.replicas(); to++) {
             for (SignedKind kind : List.of(SignedKind.WRITE, SignedKind.ACCEPT)) {
                 int peer = to;
-                voted(split, kind, to).forEach(vote -> seat.place.send(peer, vote));
+                voted(split, kind, to).forEach(vote -> replicaId.place.send(peer, vote));
             }
         }
     }
 
     private List<Message> voted(Plot.Split split, SignedKind kind, int to) {
-        return split.hears(to, kind) ? List.of(seat.cast(kind, split.slot(), split.digest(to))) : Seat.nothing();
+        return split.hears(to, kind)
+                ? List.of(replicaId.cast(kind, split.slot(), split.digest(to)))
+                : BehaviourContext.nothing();
     }
 
     /** While one knows something that nobody else does, another leader is asked for: often the next colluder. */
     private void leave(Slot slot) {
         Slot next = new Slot(slot.membership(), slot.regency() + 1, 0);
-        seat.sendToAll(new Message.Stop(seat.sign(SignedKind.STOP, next, Digest.ZERO)));
+        replicaId.sendToAll(new Message.Stop(replicaId.sign(SignedKind.STOP, next, Digest.ZERO)));
     }
 
     private boolean isOfTheOtherSide(Certificate certificate, int to) {
@@ -109,19 +111,19 @@ final class Collusion implements Misbehaviour {
 
     /** A STOPDATA of this seat. */
     SignedStopData signed(Slot slot, ByteString body) {
-        return seat.stopData(slot, body);
+        return replicaId.stopData(slot, body);
     }
 
     /** What a colluder shows at the change of a leader: to nobody what the other side holds, and as new leader as little as it may. */
     static final class Concealment {
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Plot plot;
         private final TreeMap<Integer, SignedStopData> heard = new TreeMap<>();
         private Optional<Slot> regency = Optional.empty();
         private Optional<Message> sync = Optional.empty();
 
-        Concealment(Seat seat, Plot plot) {
-            this.seat = seat;
+        Concealment(BehaviourContext replicaId, Plot plot) {
+            this.replicaId = replicaId;
             this.plot = plot;
         }
 
@@ -135,9 +137,10 @@ final class Collusion implements Misbehaviour {
                 regency = Optional.of(honest.slot());
                 sync = Optional.empty();
                 honest.proofs().forEach(this::heard);
-                seat.place.after(seat.place.settings().leaderTimeoutMicros() / 16, () -> choose(honest.slot()));
+                replicaId.place.after(
+                        replicaId.place.settings().leaderTimeoutMicros() / 16, () -> choose(honest.slot()));
             }
-            return sync.map(List::of).orElse(Seat.nothing());
+            return sync.map(List::of).orElse(BehaviourContext.nothing());
         }
 
         /** Colluders know of nothing, and of the others those are shown who know least. */
@@ -150,12 +153,12 @@ final class Collusion implements Misbehaviour {
                     .filter(proof -> plot.colluder(proof.vote().replica()).isEmpty())
                     .sorted(Comparator.comparingInt(proof -> proof.body().size()))
                     .toList();
-            int missing = seat.place.membership().size().quorum() - proofs.size();
+            int missing = replicaId.place.membership().size().quorum() - proofs.size();
             proofs.addAll(others.subList(0, Math.max(0, Math.min(missing, others.size()))));
-            Message chosen = seat.sync(slot, proofs);
+            Message chosen = replicaId.sync(slot, proofs);
             if (regency.equals(Optional.of(slot))) {
                 sync = Optional.of(chosen);
-                seat.sendToAll(chosen);
+                replicaId.sendToAll(chosen);
             }
         }
 
@@ -170,7 +173,7 @@ final class Collusion implements Misbehaviour {
                     body.clearExecuted(); // as if it had just come to its checkpoint
                 }
                 body.clearUndecided().addAllUndecided(undecided);
-                return seat.stopData(honest.vote().slot(), body.build().toByteString());
+                return replicaId.stopData(honest.vote().slot(), body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
                 return honest; // of another behaviour
             }

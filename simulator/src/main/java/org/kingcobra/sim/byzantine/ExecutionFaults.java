@@ -24,11 +24,11 @@ final class ExecutionFaults {
 
     /** Answers clients at once, and wrongly, each time in another way. */
     static final class FalseReplies implements Misbehaviour {
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private long falseResults;
 
-        FalseReplies(Seat seat) {
-            this.seat = seat;
+        FalseReplies(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
         }
 
         @Override
@@ -57,7 +57,7 @@ final class ExecutionFaults {
                 body.getOperationsList()
                         .forEach(operation -> reply.addResults(
                                 OperationResult.newBuilder().setEffective(true).setResult(newFalseResult(client))));
-                seat.place.answer(
+                replicaId.place.answer(
                         client, Leaf.newBuilder().setReply(reply).build().toByteString(), Optional.empty());
             } catch (InvalidProtocolBufferException e) {
                 // a client that sends no envelope gets no answer from a faulty replica either
@@ -68,16 +68,16 @@ final class ExecutionFaults {
         @Override
         public Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
             ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));
-            ByteString said = seat.onceIn(4) ? honest.result().orElse(falsified) : falsified;
-            Digest digest = seat.onceIn(4) ? honest.digest() : Digest.of(said);
+            ByteString said = replicaId.onceIn(4) ? honest.result().orElse(falsified) : falsified;
+            Digest digest = replicaId.onceIn(4) ? honest.digest() : Digest.of(said);
             ReadMark stands = honest.mark();
             ReadMark mark = new ReadMark(
-                    seat.random.pick(List.of(stands.membership(), stands.membership(), 0L, Long.MAX_VALUE)),
-                    seat.random.pick(List.of(stands.accepted(), 0L, -1L, Long.MAX_VALUE)),
-                    seat.random.pick(
+                    replicaId.random.pick(List.of(stands.membership(), stands.membership(), 0L, Long.MAX_VALUE)),
+                    replicaId.random.pick(List.of(stands.accepted(), 0L, -1L, Long.MAX_VALUE)),
+                    replicaId.random.pick(
                             List.of(stands.executed(), stands.executed() + 1, Long.MIN_VALUE, Long.MAX_VALUE)));
             return Optional.of(
-                    new FastRead.Answer(mark, digest, seat.onceIn(4) ? Optional.empty() : Optional.of(said)));
+                    new FastRead.Answer(mark, digest, replicaId.onceIn(4) ? Optional.empty() : Optional.of(said)));
         }
 
         private ByteString newFalseResult(int client) {
@@ -90,22 +90,22 @@ final class ExecutionFaults {
     static final class FalseTime implements Misbehaviour {
         private static final int READINGS_MAX = 16;
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final EnvelopeSigner signer;
         private long readings;
 
-        FalseTime(Seat seat) {
-            this.seat = seat;
-            this.signer = new EnvelopeSigner(seat.place.group(), seat.place.identity());
+        FalseTime(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.signer = new EnvelopeSigner(replicaId.place.group(), replicaId.place.identity());
         }
 
         @Override
         public void takeInitiative() {
             if (readings < READINGS_MAX) {
                 readings++;
-                long micros = seat.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
+                long micros = replicaId.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
                 ByteString reading = HostCommands.clockReading(micros);
-                seat.place.request(
+                replicaId.place.request(
                         signer.sign(readings, readings, List.of(new RequestedOperation(HostCommands.TAG, reading))));
             }
         }

@@ -14,7 +14,7 @@ import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Limits;
@@ -35,54 +35,54 @@ final class ForgedLinks implements Misbehaviour {
         STRANGERS
     }
 
-    private final Seat seat;
+    private final BehaviourContext replicaId;
     private long executed;
     private long lastOperation;
     private int endorsements;
 
-    ForgedLinks(Seat seat) {
-        this.seat = seat;
+    ForgedLinks(BehaviourContext replicaId) {
+        this.replicaId = replicaId;
     }
 
     @Override
     public void takeInitiative() {
-        if (seat.onceIn(4)) {
-            seat.place.send(seat.anyPeer(), new TransferMessage.FoundLinks(page()));
+        if (replicaId.onceIn(4)) {
+            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.FoundLinks(page()));
         }
     }
 
     @Override
     public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
-        return honest instanceof TransferMessage.FoundLinks && seat.onceIn(2)
+        return honest instanceof TransferMessage.FoundLinks && replicaId.onceIn(2)
                 ? List.of(new TransferMessage.FoundLinks(page()))
                 : List.of(honest);
     }
 
     private ConfigurationChain chain() {
-        return seat.place.membership().chain();
+        return replicaId.place.membership().chain();
     }
 
     /** A voter has moved to the forger's address. */
     private Configuration invented() {
         Configuration newest = chain().newest();
-        int victim = seat.random.pick(newest.voters());
-        return newest.with(victim, new SeatHolder(newest.key(victim).orElseThrow(), "forger:1", true));
+        int victim = replicaId.random.pick(newest.voters());
+        return newest.with(victim, new Member(newest.key(victim).orElseThrow(), "forger:1", true));
     }
 
     /** The true links, so that a lagging receiver gets as far as the forged one. */
     private ByteString page() {
         Configuration newest = chain().newest();
         Configuration next = invented();
-        ByteString own = seat.place.identity().sign(chain().statement(next));
+        ByteString own = replicaId.place.identity().sign(chain().statement(next));
         TreeMap<Integer, ByteString> signatures = new TreeMap<>();
-        Signers signers = seat.random.pick(Signers.class);
+        Signers signers = replicaId.random.pick(Signers.class);
         if (signers != Signers.NOBODY) {
-            signatures.put(seat.number(), own);
+            signatures.put(replicaId.number(), own);
         }
         if (signers == Signers.ALL_VOTERS) {
             newest.voters().forEach(voter -> signatures.put(voter, own));
         } else if (signers == Signers.STRANGERS) {
-            newest.voters().forEach(voter -> signatures.put(newest.seats().lastKey() + 1 + voter, own));
+            newest.voters().forEach(voter -> signatures.put(newest.members().lastKey() + 1 + voter, own));
         }
         return chain().trusting(List.of(new ChainLink(next, signatures))).linksAfter(0);
     }
@@ -100,8 +100,8 @@ final class ForgedLinks implements Misbehaviour {
         if (endorsements < ENDORSEMENTS_MAX && isAboutAChange(envelope)) {
             endorsements++;
             lastOperation = Math.max(lastOperation + 1, Limits.freshOperation(executed));
-            ByteString command = HostCommands.endorse(seat.place.identity().sign(chain().statement(invented())));
-            seat.place.request(new EnvelopeSigner(seat.place.group(), seat.place.identity())
+            ByteString command = HostCommands.endorse(replicaId.place.identity().sign(chain().statement(invented())));
+            replicaId.place.request(new EnvelopeSigner(replicaId.place.group(), replicaId.place.identity())
                     .sign(lastOperation, lastOperation, List.of(new RequestedOperation(HostCommands.TAG, command))));
         }
     }

@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** A faulty replica falsifies STOPDATA or SYNC. */
 final class LeaderChangeFaults {
@@ -30,10 +30,10 @@ final class LeaderChangeFaults {
 
     /** Adds to each STATUS a SUSPECT for this regency and all later ones. */
     static final class FalseSuspicion implements Misbehaviour {
-        private final SeatSet spared;
+        private final ReplicaSet spared;
 
-        FalseSuspicion(Seat seat) {
-            spared = seat.onceIn(2) ? SeatSet.NONE : seat.somePeers();
+        FalseSuspicion(BehaviourContext replicaId) {
+            spared = replicaId.onceIn(2) ? ReplicaSet.NONE : replicaId.somePeers();
         }
 
         @Override
@@ -50,15 +50,15 @@ final class LeaderChangeFaults {
         /** Of the certificate of a decision, on the wire. */
         private static final int ACCEPT = 3;
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Mutation small;
         private final OldLocks oldLocks;
         private Optional<StopDataBodyProto> earlier = Optional.empty();
 
-        FalseStopData(Seat seat) {
-            this.seat = seat;
-            this.small = Mutation.small(seat.random);
-            this.oldLocks = new OldLocks(seat);
+        FalseStopData(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.small = Mutation.small(replicaId.random);
+            this.oldLocks = new OldLocks(replicaId);
         }
 
         @Override
@@ -80,7 +80,7 @@ final class LeaderChangeFaults {
                 ByteString changed =
                         changed(body, honest.vote().slot().membership()).toByteString();
                 earlier = Optional.of(body);
-                return seat.stopData(honest.vote().slot(), changed);
+                return replicaId.stopData(honest.vote().slot(), changed);
             } catch (InvalidProtocolBufferException e) {
                 return honest;
             }
@@ -88,7 +88,7 @@ final class LeaderChangeFaults {
 
         private StopDataBodyProto changed(StopDataBodyProto honest, long membership) {
             StopDataBodyProto.Builder body = honest.toBuilder();
-            switch (seat.random.below(KINDS)) {
+            switch (replicaId.random.below(KINDS)) {
                 case 0 -> body.clearUndecided();
                 case 1 -> body.clear();
                 case 2 -> body.clearExecuted().clearUndecided();
@@ -98,7 +98,7 @@ final class LeaderChangeFaults {
                 case 6, 7 -> oldLocks.putInto(body, membership, Long.MAX_VALUE);
                 default -> claimMore(body);
             }
-            if (seat.onceIn(KINDS)) {
+            if (replicaId.onceIn(KINDS)) {
                 small.mutate(body);
             }
             return body.build();
@@ -110,8 +110,9 @@ final class LeaderChangeFaults {
                 long sequence = body.getExecutedList().stream()
                         .mapToLong(decision -> decision.getSlot().getSequence())
                         .reduce(body.getStable().getSlot().getSequence(), Math::max);
-                seat.batches
-                        .any(seat.random)
+                replicaId
+                        .batches
+                        .any(replicaId.random)
                         .map(batch -> signedByItselfAlone(new Slot(membership, 0, sequence + 1), batch.digest()))
                         .ifPresent(lock -> body.addUndecided(MessageCodec.encode(lock)));
             } else {
@@ -121,15 +122,16 @@ final class LeaderChangeFaults {
 
         /** Its own signature in the place of everybody's. */
         private Certificate signedByItselfAlone(Slot slot, Digest digest) {
-            Vote own = seat.sign(SignedKind.WRITE, slot, digest);
-            return Certificate.of(IntStream.range(0, seat.replicas())
+            Vote own = replicaId.sign(SignedKind.WRITE, slot, digest);
+            return Certificate.of(IntStream.range(0, replicaId.replicas())
                     .mapToObj(signer -> new Vote(own.kind(), slot, digest, signer, own.signature()))
                     .toList());
         }
 
         private void aboutAnotherValue(CertificateProto.Builder certificate) {
-            seat.batches
-                    .any(seat.random)
+            replicaId
+                    .batches
+                    .any(replicaId.random)
                     .ifPresent(batch -> certificate.setDigest(batch.digest().bytes()));
         }
 
@@ -153,17 +155,17 @@ final class LeaderChangeFaults {
             OF_ANOTHER_REGENCY
         }
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final FalseStopData own;
         private final HiddenChoices hidden;
         private Shown shown = Shown.OF_ITS_CHOICE;
         private final TreeMap<Integer, SignedStopData> heard = new TreeMap<>();
         private Optional<Slot> regency = Optional.empty();
 
-        FalseSync(Seat seat) {
-            this.seat = seat;
-            this.own = new FalseStopData(seat);
-            this.hidden = new HiddenChoices(seat);
+        FalseSync(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.own = new FalseStopData(replicaId);
+            this.hidden = new HiddenChoices(replicaId);
         }
 
         @Override
@@ -183,8 +185,8 @@ final class LeaderChangeFaults {
             if (message instanceof Message.StopData stopData) {
                 keep(stopData.data());
                 boolean isLate = heard.size() > quorum();
-                if (isLate && seat.onceIn(2)) {
-                    regency.ifPresent(slot -> seat.place.send(seat.anyPeer(), ownChoice(slot)));
+                if (isLate && replicaId.onceIn(2)) {
+                    regency.ifPresent(slot -> replicaId.place.send(replicaId.anyPeer(), ownChoice(slot)));
                 }
             }
         }
@@ -193,7 +195,7 @@ final class LeaderChangeFaults {
             Slot slot = proof.vote().slot();
             if (regency.filter(known -> known.regency() >= slot.regency()).isEmpty()) {
                 regency = Optional.of(slot);
-                shown = seat.random.pick(Shown.class);
+                shown = replicaId.random.pick(Shown.class);
                 heard.clear();
             }
             if (regency.filter(slot::equals).isPresent()) {
@@ -203,30 +205,30 @@ final class LeaderChangeFaults {
         }
 
         private int quorum() {
-            return seat.place.membership().size().quorum();
+            return replicaId.place.membership().size().quorum();
         }
 
         private Message ownChoice(Slot slot) {
             List<SignedStopData> chosen = new ArrayList<>(heard.values());
-            chosen.removeIf(proof -> proof.vote().replica() == seat.number());
+            chosen.removeIf(proof -> proof.vote().replica() == replicaId.number());
             shuffle(chosen);
             List<SignedStopData> proofs = new ArrayList<>();
             proofs.add(ownProof(slot));
             proofs.addAll(chosen.subList(0, Math.min(chosen.size(), quorum() - 1)));
-            return seat.sync(slot, proofs);
+            return replicaId.sync(slot, proofs);
         }
 
         private SignedStopData ownProof(Slot slot) {
-            SignedStopData empty = seat.stopData(slot, ByteString.EMPTY);
-            return seat.onceIn(2)
+            SignedStopData empty = replicaId.stopData(slot, ByteString.EMPTY);
+            return replicaId.onceIn(2)
                     ? empty
                     : own.falsified(
-                            Optional.ofNullable(heard.get(seat.number())).orElse(empty));
+                            Optional.ofNullable(heard.get(replicaId.number())).orElse(empty));
         }
 
         private void shuffle(List<SignedStopData> proofs) {
             for (int i = proofs.size() - 1; i > 0; i--) {
-                Collections.swap(proofs, i, seat.random.below(i + 1));
+                Collections.swap(proofs, i, replicaId.random.below(i + 1));
             }
         }
 
@@ -236,16 +238,16 @@ final class LeaderChangeFaults {
             return switch (shown) {
                 case OF_ITS_CHOICE -> List.of(ownChoice(slot));
                 case TOO_FEW -> {
-                    proofs.remove(seat.random.below(proofs.size()));
-                    yield List.of(seat.sync(slot, proofs));
+                    proofs.remove(replicaId.random.below(proofs.size()));
+                    yield List.of(replicaId.sync(slot, proofs));
                 }
                 case ONE_IN_THE_PLACE_OF_ALL -> {
-                    SignedStopData knowsNothing = seat.stopData(slot, ByteString.EMPTY);
-                    yield List.of(seat.sync(slot, Collections.nCopies(proofs.size(), knowsNothing)));
+                    SignedStopData knowsNothing = replicaId.stopData(slot, ByteString.EMPTY);
+                    yield List.of(replicaId.sync(slot, Collections.nCopies(proofs.size(), knowsNothing)));
                 }
                 case OF_ANOTHER_REGENCY -> {
                     Slot next = new Slot(slot.membership(), slot.regency() + 1, 0);
-                    yield List.of(seat.sync(next, proofs), honest);
+                    yield List.of(replicaId.sync(next, proofs), honest);
                 }
             };
         }
@@ -259,12 +261,12 @@ final class LeaderChangeFaults {
         private static final int SEQUENCES_KEPT = 16;
         private static final int PROPOSALS_KEPT = 256;
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final TreeSet<Long> bound = new TreeSet<>();
         private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
 
-        HiddenChoices(Seat seat) {
-            this.seat = seat;
+        HiddenChoices(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
         }
 
         void heard(SignedStopData proof) {
@@ -293,9 +295,9 @@ final class LeaderChangeFaults {
                 Slot slot = regency.at(sequence);
                 Batch batch = proposal(slot);
                 Digest digest = batch.digest();
-                said.add(seat.propose(slot, batch));
-                said.add(seat.cast(SignedKind.WRITE, slot, digest));
-                said.add(seat.cast(SignedKind.ACCEPT, slot, digest));
+                said.add(replicaId.propose(slot, batch));
+                said.add(replicaId.cast(SignedKind.WRITE, slot, digest));
+                said.add(replicaId.cast(SignedKind.ACCEPT, slot, digest));
             }
             return said;
         }
@@ -306,9 +308,9 @@ final class LeaderChangeFaults {
             }
             return proposals.computeIfAbsent(
                     slot,
-                    any -> seat.onceIn(2)
+                    any -> replicaId.onceIn(2)
                             ? Batch.EMPTY
-                            : seat.batches.any(seat.random).orElse(Batch.EMPTY));
+                            : replicaId.batches.any(replicaId.random).orElse(Batch.EMPTY));
         }
     }
 
@@ -321,25 +323,25 @@ final class LeaderChangeFaults {
 
         private record Value(Slot slot, Digest digest) {}
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final TreeMap<Long, Certificate> locks = new TreeMap<>();
         /** Votes of others, by seat; looked up, never iterated. */
         private final TreeMap<Long, Map<Value, TreeMap<Integer, Vote>>> writes = new TreeMap<>();
 
-        OldLocks(Seat seat) {
-            this.seat = seat;
+        OldLocks(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
         }
 
         void heard(Vote vote) {
             long sequence = vote.slot().sequence();
-            if (vote.kind() != SignedKind.WRITE || seat.isOwn(vote) || locks.containsKey(sequence)) {
+            if (vote.kind() != SignedKind.WRITE || replicaId.isOwn(vote) || locks.containsKey(sequence)) {
                 return;
             }
             TreeMap<Integer, Vote> votes = writes.computeIfAbsent(sequence, any -> new HashMap<>())
                     .computeIfAbsent(new Value(vote.slot(), vote.digest()), any -> new TreeMap<>());
             votes.put(vote.replica(), vote);
-            if (votes.size() + 1 >= seat.place.membership().size().quorum()) {
-                votes.put(seat.number(), seat.sign(vote.kind(), vote.slot(), vote.digest()));
+            if (votes.size() + 1 >= replicaId.place.membership().size().quorum()) {
+                votes.put(replicaId.number(), replicaId.sign(vote.kind(), vote.slot(), vote.digest()));
                 locks.put(sequence, Certificate.of(votes.values()));
                 writes.remove(sequence);
             }

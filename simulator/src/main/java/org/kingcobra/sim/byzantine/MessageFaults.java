@@ -24,55 +24,57 @@ final class MessageFaults {
         private static final List<Long> NUMBERS =
                 List.of(0L, 1L, 2L, 5L, 1_000L, 1L << 32, Long.MAX_VALUE - 1, Long.MAX_VALUE);
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Mutation mutation;
 
-        Garbage(Seat seat) {
-            this.seat = seat;
-            this.mutation = Mutation.odd(seat.random);
+        Garbage(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.mutation = Mutation.odd(replicaId.random);
         }
 
         @Override
         public void takeInitiative() {
-            noise().ifPresent(message -> seat.place.send(seat.anyPeer(), message));
-            seat.messages
-                    .any(seat.random)
+            noise().ifPresent(message -> replicaId.place.send(replicaId.anyPeer(), message));
+            replicaId
+                    .messages
+                    .any(replicaId.random)
                     .flatMap(this::spoilt)
-                    .ifPresent(message -> seat.place.send(seat.anyPeer(), message));
-            seat.place.send(seat.anyPeer(), aboutNothing());
+                    .ifPresent(message -> replicaId.place.send(replicaId.anyPeer(), message));
+            replicaId.place.send(replicaId.anyPeer(), aboutNothing());
         }
 
         private Optional<Message> noise() {
-            byte[] bytes = new byte[seat.random.below(BYTES_MAX)];
+            byte[] bytes = new byte[replicaId.random.below(BYTES_MAX)];
             for (int i = 0; i < bytes.length; i++) {
-                bytes[i] = (byte) seat.random.below(256);
+                bytes[i] = (byte) replicaId.random.below(256);
             }
             return MessageCodec.decode(ByteString.copyFrom(bytes));
         }
 
         private Optional<Message> spoilt(Message message) {
             Optional<Message> spoilt = Optional.of(message);
-            for (int change = seat.random.below(CHANGES_MAX); change >= 0; change--) {
+            for (int change = replicaId.random.below(CHANGES_MAX); change >= 0; change--) {
                 spoilt = spoilt.flatMap(before -> Mutator.mutated(mutation, before));
             }
-            return spoilt.map(changed -> Mutator.signedAgain(changed, seat));
+            return spoilt.map(changed -> Mutator.signedAgain(changed, replicaId));
         }
 
         private Message aboutNothing() {
-            SignedKind kind = seat.random.pick(SignedKind.class);
+            SignedKind kind = replicaId.random.pick(SignedKind.class);
             Slot slot = new Slot(number() % 3, number(), number());
-            Digest digest = seat.batches.any(seat.random).map(Batch::digest).orElse(Digest.ZERO);
+            Digest digest =
+                    replicaId.batches.any(replicaId.random).map(Batch::digest).orElse(Digest.ZERO);
             return switch (kind) {
-                case PROPOSE -> seat.propose(slot, Batch.EMPTY);
-                case WRITE, ACCEPT -> seat.cast(kind, slot, digest);
-                case STOP -> new Message.Stop(seat.sign(kind, slot, Digest.ZERO));
-                case STOP_DATA, SYNC -> seat.sync(slot, List.of());
-                case CHECKPOINT -> new Message.Checkpoint(seat.sign(kind, slot, digest));
+                case PROPOSE -> replicaId.propose(slot, Batch.EMPTY);
+                case WRITE, ACCEPT -> replicaId.cast(kind, slot, digest);
+                case STOP -> new Message.Stop(replicaId.sign(kind, slot, Digest.ZERO));
+                case STOP_DATA, SYNC -> replicaId.sync(slot, List.of());
+                case CHECKPOINT -> new Message.Checkpoint(replicaId.sign(kind, slot, digest));
             };
         }
 
         private long number() {
-            return seat.random.pick(NUMBERS);
+            return replicaId.random.pick(NUMBERS);
         }
     }
 
@@ -80,23 +82,23 @@ final class MessageFaults {
     static final class Mutator implements Misbehaviour {
         private static final int HONEST_BETWEEN = 6;
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Mutation mutation;
 
-        Mutator(Seat seat) {
-            this.seat = seat;
-            this.mutation = Mutation.small(seat.random);
+        Mutator(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.mutation = Mutation.small(replicaId.random);
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (!seat.onceIn(HONEST_BETWEEN)) {
+            if (!replicaId.onceIn(HONEST_BETWEEN)) {
                 return List.of(honest);
             }
-            if (seat.onceIn(4)) {
-                return List.of(seat.messages.any(seat.random).orElse(honest));
+            if (replicaId.onceIn(4)) {
+                return List.of(replicaId.messages.any(replicaId.random).orElse(honest));
             }
-            return mutated(mutation, honest).map(changed -> signedAgain(changed, seat)).stream()
+            return mutated(mutation, honest).map(changed -> signedAgain(changed, replicaId)).stream()
                     .toList();
         }
 
@@ -112,9 +114,10 @@ final class MessageFaults {
         }
 
         /** The seat's own statements are signed as they are now, and are about what comes with them. */
-        static Message signedAgain(Message message, Seat seat) {
-            Optional<Vote> own = Votes.in(message).filter(seat::isOwn);
-            return own.map(vote -> Votes.replaced(message, seat.sign(vote.kind(), vote.slot(), digest(message, vote))))
+        static Message signedAgain(Message message, BehaviourContext replicaId) {
+            Optional<Vote> own = Votes.in(message).filter(replicaId::isOwn);
+            return own.map(vote ->
+                            Votes.replaced(message, replicaId.sign(vote.kind(), vote.slot(), digest(message, vote))))
                     .orElse(message);
         }
 

@@ -34,40 +34,40 @@ import org.kingcobra.sim.fault.Behaviour;
 /** One way to misbehave. What it does not override is as the honest protocol would have it. */
 interface Misbehaviour {
     /** The catalogue: the implementation of each named behaviour. */
-    static Misbehaviour of(Behaviour behaviour, Seat seat) {
+    static Misbehaviour of(Behaviour behaviour, BehaviourContext replicaId) {
         return switch (behaviour) {
-            case EQUIVOCATOR -> Substitution.equivocating(seat);
-            case RECANTING -> new Recantation(seat);
-            case HOARDER -> new Hoarding(seat);
-            case FORGER -> Substitution.forging(seat);
+            case EQUIVOCATOR -> Substitution.equivocating(replicaId);
+            case RECANTING -> new Recantation(replicaId);
+            case HOARDER -> new Hoarding(replicaId);
+            case FORGER -> Substitution.forging(replicaId);
             case SILENT -> new Silence();
             case SILENT_LEADER -> new SilentLeader();
-            case SELECTIVE -> new Selection(seat);
-            case SLOW_LEADER -> new SlowLeader(seat);
-            case REPLAYER -> new Replay(seat);
-            case GARBAGE -> new Garbage(seat);
-            case FALSE_STATE -> seat.onceIn(2) ? new InventedState(seat) : new FalseState(seat);
-            case FALSE_STOP_DATA -> new FalseStopData(seat);
-            case FALSE_SYNC -> new FalseSync(seat);
-            case DOUBLE_VOTER -> new DoubleVote(seat);
-            case IMPERSONATOR -> new Impersonation(seat);
-            case FALSE_TIME -> new FalseTime(seat);
-            case STALE -> new Staleness(seat);
-            case TWIN_PROPOSALS -> new TwinProposals(seat);
-            case INVALID_SIGNATURES -> new OddSignatures(seat);
-            case FALSE_REPLIES -> new FalseReplies(seat);
-            case WITHHOLDING -> new Withholding(seat);
-            case CENSOR -> Substitution.censoring(seat);
-            case MUTATOR -> new Mutator(seat);
-            case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(seat);
-            case CLINGING_LEADER -> new TermFaults.Clinging(seat);
-            case USURPER -> new TermFaults.Usurpation(seat);
-            case FORGED_LINKS -> new ForgedLinks(seat);
-            case FALSE_HINTS -> new RoutingFaults.FalseHints(seat);
+            case SELECTIVE -> new Selection(replicaId);
+            case SLOW_LEADER -> new SlowLeader(replicaId);
+            case REPLAYER -> new Replay(replicaId);
+            case GARBAGE -> new Garbage(replicaId);
+            case FALSE_STATE -> replicaId.onceIn(2) ? new InventedState(replicaId) : new FalseState(replicaId);
+            case FALSE_STOP_DATA -> new FalseStopData(replicaId);
+            case FALSE_SYNC -> new FalseSync(replicaId);
+            case DOUBLE_VOTER -> new DoubleVote(replicaId);
+            case IMPERSONATOR -> new Impersonation(replicaId);
+            case FALSE_TIME -> new FalseTime(replicaId);
+            case STALE -> new Staleness(replicaId);
+            case TWIN_PROPOSALS -> new TwinProposals(replicaId);
+            case INVALID_SIGNATURES -> new OddSignatures(replicaId);
+            case FALSE_REPLIES -> new FalseReplies(replicaId);
+            case WITHHOLDING -> new Withholding(replicaId);
+            case CENSOR -> Substitution.censoring(replicaId);
+            case MUTATOR -> new Mutator(replicaId);
+            case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(replicaId);
+            case CLINGING_LEADER -> new TermFaults.Clinging(replicaId);
+            case USURPER -> new TermFaults.Usurpation(replicaId);
+            case FORGED_LINKS -> new ForgedLinks(replicaId);
+            case FALSE_HINTS -> new RoutingFaults.FalseHints(replicaId);
             case SILENT_REPLIER -> new RoutingFaults.SilentReplier();
             case UNSIGNED_REPLIES -> new RoutingFaults.UnsignedReplies();
             case DROPS_REQUESTS -> new RoutingFaults.DroppedRequests();
-            case COLLUSION -> Collusion.joined(seat);
+            case COLLUSION -> Collusion.joined(replicaId);
         };
     }
 

@@ -7,7 +7,7 @@ import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** A faulty replica sends nothing, to all or to some. */
 final class Omissions {
@@ -15,15 +15,15 @@ final class Omissions {
 
     /** Does not talk to some of its peers. */
     static final class Selection implements Misbehaviour {
-        private final SeatSet victims;
+        private final ReplicaSet victims;
 
-        Selection(Seat seat) {
-            victims = seat.somePeers();
+        Selection(BehaviourContext replicaId) {
+            victims = replicaId.somePeers();
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            return victims.has(to) ? Seat.nothing() : List.of(honest);
+            return victims.has(to) ? BehaviourContext.nothing() : List.of(honest);
         }
 
         @Override
@@ -36,7 +36,7 @@ final class Omissions {
     static final class Silence implements Misbehaviour {
         @Override
         public List<Message> instead(int to, Message honest) {
-            return Seat.nothing();
+            return BehaviourContext.nothing();
         }
 
         @Override
@@ -64,8 +64,8 @@ final class Omissions {
     static final class Withholding implements Misbehaviour {
         private final int victim;
 
-        Withholding(Seat seat) {
-            victim = seat.anyPeer();
+        Withholding(BehaviourContext replicaId) {
+            victim = replicaId.anyPeer();
         }
 
         @Override
@@ -75,7 +75,7 @@ final class Omissions {
                     || honest instanceof Message.FoundBatch
                     || honest instanceof Message.Decided
                     || honest instanceof Message.StableCheckpoint;
-            return to == victim && helps ? Seat.nothing() : List.of(honest);
+            return to == victim && helps ? BehaviourContext.nothing() : List.of(honest);
         }
 
         @Override

@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.kernel.RandomStream;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** What the colluders of a run have agreed on: which of two batches each replica is told in a slot that one of them leads. */
 public final class Plot {
@@ -27,7 +27,8 @@ public final class Plot {
      * @param writes who hears the colluders' WRITEs
      * @param accepts who hears their ACCEPTs
      */
-    record Split(Message.Propose first, Message.Propose second, SeatSet deceived, SeatSet writes, SeatSet accepts) {
+    record Split(
+            Message.Propose first, Message.Propose second, ReplicaSet deceived, ReplicaSet writes, ReplicaSet accepts) {
         Slot slot() {
             return first.vote().slot();
         }
@@ -46,7 +47,7 @@ public final class Plot {
 
         /** Whether one of the others is to know what nobody else does. */
         boolean isForOne() {
-            return !accepts.equals(SeatSet.ALL);
+            return !accepts.equals(ReplicaSet.ALL);
         }
     }
 
@@ -58,16 +59,16 @@ public final class Plot {
         this.random = random;
     }
 
-    void join(int seat, Collusion colluder) {
-        colluders.put(seat, colluder);
+    void join(int replicaId, Collusion colluder) {
+        colluders.put(replicaId, colluder);
     }
 
     Collection<Collusion> colluders() {
         return colluders.values();
     }
 
-    Optional<Collusion> colluder(int seat) {
-        return Optional.ofNullable(colluders.get(seat));
+    Optional<Collusion> colluder(int replicaId) {
+        return Optional.ofNullable(colluders.get(replicaId));
     }
 
     Optional<Split> at(Slot slot) {
@@ -75,12 +76,12 @@ public final class Plot {
     }
 
     /** After about as long as a few messages take. */
-    void soon(Seat colluder, Runnable action) {
+    void soon(BehaviourContext colluder, Runnable action) {
         colluder.place.after(random.exponential(SOON_MICROS), action);
     }
 
     /** Divides the correct replicas over what the leader is about to propose, if there is anything to divide them over. */
-    Optional<Split> divide(Seat leader, Message.Propose honest) {
+    Optional<Split> divide(BehaviourContext leader, Message.Propose honest) {
         List<Integer> correct = shuffledCorrect(leader.replicas());
         Batch other = other(leader, honest.batch());
         if (correct.size() < 2 || other.equals(honest.batch())) {
@@ -93,14 +94,14 @@ public final class Plot {
         List<Integer> toldSecond = isFirst ? correct.subList(told, correct.size()) : correct.subList(0, told);
         boolean isWon = 2 * needed <= correct.size(); // both sides decide, and there is nothing to hide
         int only = isWon ? 2 : random.below(4);
-        SeatSet one = SeatSet.NONE.with(correct.get(0));
+        ReplicaSet one = ReplicaSet.NONE.with(correct.get(0));
         Slot slot = honest.vote().slot();
         Split split = new Split(
                 honest,
                 leader.propose(slot, other),
                 set(toldSecond),
-                only == 0 ? one : SeatSet.ALL,
-                only <= 1 ? one : SeatSet.ALL);
+                only == 0 ? one : ReplicaSet.ALL,
+                only <= 1 ? one : ReplicaSet.ALL);
         splits.put(slot, split);
         if (splits.size() > SLOTS_KEPT) {
             splits.remove(splits.keySet().iterator().next());
@@ -110,24 +111,24 @@ public final class Plot {
 
     private List<Integer> shuffledCorrect(int replicas) {
         List<Integer> correct = new ArrayList<>();
-        for (int seat = 0; seat < replicas; seat++) {
-            if (!colluders.containsKey(seat)) {
-                correct.add(random.below(correct.size() + 1), seat);
+        for (int replicaId = 0; replicaId < replicas; replicaId++) {
+            if (!colluders.containsKey(replicaId)) {
+                correct.add(random.below(correct.size() + 1), replicaId);
             }
         }
         return correct;
     }
 
-    private static SeatSet set(List<Integer> seats) {
-        SeatSet set = SeatSet.NONE;
-        for (int seat : seats) {
-            set = set.with(seat);
+    private static ReplicaSet set(List<Integer> seats) {
+        ReplicaSet set = ReplicaSet.NONE;
+        for (int replicaId : seats) {
+            set = set.with(replicaId);
         }
         return set;
     }
 
     /** Mostly as valid as the honest one. */
-    private Batch other(Seat leader, Batch honest) {
+    private Batch other(BehaviourContext leader, Batch honest) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
         if (envelopes.isEmpty()) {
             leader.envelopes.any(random).ifPresent(envelopes::add);

@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.sim.byzantine.LeaderChangeFaults.OldLocks;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** A faulty replica proposes late, never, twice or inconsistently. See also {@link Substitution}. */
 final class ProposalFaults {
@@ -28,13 +28,13 @@ final class ProposalFaults {
     static final class Hoarding implements Misbehaviour {
         private static final int PROPOSALS_KEPT = 256;
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final OldLocks hoard;
         private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
 
-        Hoarding(Seat seat) {
-            this.seat = seat;
-            this.hoard = new OldLocks(seat);
+        Hoarding(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.hoard = new OldLocks(replicaId);
         }
 
         @Override
@@ -44,12 +44,14 @@ final class ProposalFaults {
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (honest instanceof Message.Propose propose && seat.isOwn(propose.vote())) {
+            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
                 Slot slot = propose.vote().slot();
-                return isNeeded(to) ? List.of(seat.propose(slot, proposal(slot, propose.batch()))) : Seat.nothing();
+                return isNeeded(to)
+                        ? List.of(replicaId.propose(slot, proposal(slot, propose.batch())))
+                        : BehaviourContext.nothing();
             }
-            if (honest instanceof Message.VoteMessage cast && seat.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
-                return Seat.nothing();
+            if (honest instanceof Message.VoteMessage cast && replicaId.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
+                return BehaviourContext.nothing();
             }
             return honest instanceof Message.StopData stopData
                     ? List.of(new Message.StopData(shown(stopData.data())))
@@ -57,8 +59,8 @@ final class ProposalFaults {
         }
 
         private boolean isNeeded(int peer) {
-            int distance = Math.floorMod(peer - seat.number(), seat.replicas());
-            return distance < seat.place.membership().size().quorum();
+            int distance = Math.floorMod(peer - replicaId.number(), replicaId.replicas());
+            return distance < replicaId.place.membership().size().quorum();
         }
 
         /** Not what the next leader would propose as well. */
@@ -66,13 +68,15 @@ final class ProposalFaults {
             if (proposals.size() > PROPOSALS_KEPT) {
                 proposals.clear();
             }
-            return proposals.computeIfAbsent(slot, any -> Substitution.varied(honest, seat));
+            return proposals.computeIfAbsent(slot, any -> Substitution.varied(honest, replicaId));
         }
 
         /** Its votes where it leads, and those that would end what it has a say in. */
         private boolean isKeptBack(Vote vote) {
             Slot slot = vote.slot();
-            boolean leads = seat.place.membership().numbered(slot.membership()).leader(slot.regency()) == seat.number();
+            boolean leads =
+                    replicaId.place.membership().numbered(slot.membership()).leader(slot.regency())
+                            == replicaId.number();
             return leads || (vote.kind() == SignedKind.ACCEPT && hoard.isAnother(slot, vote.digest()));
         }
 
@@ -81,7 +85,7 @@ final class ProposalFaults {
                 Slot slot = honest.vote().slot();
                 StopDataBodyProto.Builder body = StopDataBodyProto.parseFrom(honest.body()).toBuilder();
                 hoard.putInto(body, slot.membership(), slot.regency() - 1);
-                return seat.stopData(slot, body.build().toByteString());
+                return replicaId.stopData(slot, body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
                 return honest; // of another behaviour
             }
@@ -95,16 +99,16 @@ final class ProposalFaults {
     static final class Recantation implements Misbehaviour {
         private static final int PROPOSALS_KEPT = 32;
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final TreeMap<Long, Message.Propose> proposed = new TreeMap<>();
 
-        Recantation(Seat seat) {
-            this.seat = seat;
+        Recantation(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (honest instanceof Message.Propose propose && seat.isOwn(propose.vote())) {
+            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
                 proposed.put(propose.vote().slot().sequence(), propose);
                 if (proposed.size() > PROPOSALS_KEPT) {
                     proposed.pollFirstEntry();
@@ -121,19 +125,19 @@ final class ProposalFaults {
         }
 
         private void tellOtherwise(int to, Message.Propose first) {
-            Batch other = Substitution.varied(first.batch(), seat);
-            seat.place.send(to, seat.propose(first.vote().slot(), other));
+            Batch other = Substitution.varied(first.batch(), replicaId);
+            replicaId.place.send(to, replicaId.propose(first.vote().slot(), other));
         }
     }
 
     /** Says again what was said before, by whomever, and proposes again what was ordered before. */
     static final class Replay implements Misbehaviour {
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Substitution proposals;
 
-        Replay(Seat seat) {
-            this.seat = seat;
-            this.proposals = Substitution.replaying(seat);
+        Replay(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.proposals = Substitution.replaying(replicaId);
         }
 
         @Override
@@ -143,8 +147,11 @@ final class ProposalFaults {
 
         @Override
         public void takeInitiative() {
-            seat.messages.any(seat.random).ifPresent(old -> seat.place.send(seat.anyPeer(), old));
-            seat.envelopes.any(seat.random).ifPresent(old -> seat.place.send(seat.anyPeer(), new Message.Forward(old)));
+            replicaId.messages.any(replicaId.random).ifPresent(old -> replicaId.place.send(replicaId.anyPeer(), old));
+            replicaId
+                    .envelopes
+                    .any(replicaId.random)
+                    .ifPresent(old -> replicaId.place.send(replicaId.anyPeer(), new Message.Forward(old)));
         }
     }
 
@@ -153,7 +160,7 @@ final class ProposalFaults {
         @Override
         public List<Message> instead(int to, Message honest) {
             boolean isLeading = honest instanceof Message.Propose || honest instanceof Message.Sync;
-            return isLeading ? Seat.nothing() : List.of(honest);
+            return isLeading ? BehaviourContext.nothing() : List.of(honest);
         }
     }
 
@@ -168,12 +175,12 @@ final class ProposalFaults {
             FETCHED
         }
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Form form;
 
-        SlowLeader(Seat seat) {
-            this.seat = seat;
-            this.form = seat.random.pick(Form.class);
+        SlowLeader(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.form = replicaId.random.pick(Form.class);
         }
 
         @Override
@@ -191,20 +198,20 @@ final class ProposalFaults {
         }
 
         private List<Message> late(int to, Message message) {
-            long almostTooLateMicros = seat.place.settings().leaderTimeoutMicros() * 9 / 10;
-            seat.place.after(almostTooLateMicros, () -> seat.place.send(to, message));
-            return Seat.nothing();
+            long almostTooLateMicros = replicaId.place.settings().leaderTimeoutMicros() * 9 / 10;
+            replicaId.place.after(almostTooLateMicros, () -> replicaId.place.send(to, message));
+            return BehaviourContext.nothing();
         }
     }
 
     /** Batches under votes for another's digest, as if digests could be made to collide. */
     static final class TwinProposals implements Misbehaviour {
-        private final Seat seat;
-        private final SeatSet deceived;
+        private final BehaviourContext replicaId;
+        private final ReplicaSet deceived;
 
-        TwinProposals(Seat seat) {
-            this.seat = seat;
-            deceived = seat.somePeers();
+        TwinProposals(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            deceived = replicaId.somePeers();
         }
 
         @Override
@@ -227,16 +234,16 @@ final class ProposalFaults {
 
         /** Another batch, or the same but for one byte of one client's signature, which decides whether all find it valid. */
         private Batch twinOf(Batch batch) {
-            if (!batch.envelopes().isEmpty() && seat.random.below(2) == 0) {
+            if (!batch.envelopes().isEmpty() && replicaId.random.below(2) == 0) {
                 return touched(batch);
             }
-            Batch other = seat.batches.any(seat.random).orElse(Batch.EMPTY);
+            Batch other = replicaId.batches.any(replicaId.random).orElse(Batch.EMPTY);
             return other.equals(batch) ? Batch.EMPTY : other;
         }
 
         private Batch touched(Batch batch) {
             List<ByteString> envelopes = new ArrayList<>(batch.envelopes());
-            int index = seat.random.below(envelopes.size());
+            int index = replicaId.random.below(envelopes.size());
             byte[] bytes = envelopes.get(index).toByteArray();
             if (bytes.length > 0) {
                 bytes[bytes.length - 1] ^= 1; // a signature is the end of an envelope

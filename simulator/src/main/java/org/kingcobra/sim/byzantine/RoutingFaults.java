@@ -12,10 +12,10 @@ final class RoutingFaults {
 
     /** Sends a false leader hint in place of each true one, and another one with each request and each answer. */
     static final class FalseHints implements Misbehaviour {
-        private final Seat seat;
+        private final BehaviourContext replicaId;
 
-        FalseHints(Seat seat) {
-            this.seat = seat;
+        FalseHints(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
         }
 
         @Override
@@ -25,21 +25,21 @@ final class RoutingFaults {
 
         @Override
         public void requested(int client, ByteString envelope) {
-            seat.place.hint(client, falseHint());
+            replicaId.place.hint(client, falseHint());
         }
 
         @Override
         public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
-            seat.place.hint(client, falseHint());
+            replicaId.place.hint(client, falseHint());
             return Optional.of(leaf);
         }
 
         private LeaderHint falseHint() {
-            long membership = seat.place.membership().id();
+            long membership = replicaId.place.membership().id();
             return new LeaderHint(
-                    seat.random.pick(List.of(membership, membership, membership + 1, Long.MAX_VALUE)),
-                    seat.random.pick(List.of(0L, 1L, 2L, -1L, Long.MAX_VALUE)),
-                    seat.random.pick(List.of(seat.number(), seat.anyPeer(), -1, Integer.MAX_VALUE)));
+                    replicaId.random.pick(List.of(membership, membership, membership + 1, Long.MAX_VALUE)),
+                    replicaId.random.pick(List.of(0L, 1L, 2L, -1L, Long.MAX_VALUE)),
+                    replicaId.random.pick(List.of(replicaId.number(), replicaId.anyPeer(), -1, Integer.MAX_VALUE)));
         }
     }
 

@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** A leader that proposes another batch than the honest one, to all or to some, and votes for it with whom it was told to. */
 final class Substitution implements Misbehaviour {
@@ -27,59 +27,59 @@ final class Substitution implements Misbehaviour {
      * @param deceived who is told of it
      * @param asked who was told of one or the other
      */
-    private record Other(Batch batch, SeatSet deceived, SeatSet asked) {
+    private record Other(Batch batch, ReplicaSet deceived, ReplicaSet asked) {
         /** A replica that needs the proposal again has perhaps forgotten what it was. */
         Other tell(int peer, boolean changes) {
             return new Other(batch, changes && asked.has(peer) ? otherwise(peer) : deceived, asked.with(peer));
         }
 
-        private SeatSet otherwise(int peer) {
+        private ReplicaSet otherwise(int peer) {
             return deceived.has(peer) ? deceived.without(peer) : deceived.with(peer);
         }
     }
 
-    private final Seat seat;
+    private final BehaviourContext replicaId;
     private final UnaryOperator<Batch> other;
     private final boolean equivocates;
     private final Map<Slot, Other> others = new LinkedHashMap<>();
 
-    private Substitution(Seat seat, UnaryOperator<Batch> other, boolean equivocates) {
-        this.seat = seat;
+    private Substitution(BehaviourContext replicaId, UnaryOperator<Batch> other, boolean equivocates) {
+        this.replicaId = replicaId;
         this.other = other;
         this.equivocates = equivocates;
     }
 
     /** Different batches to different replicas, and every vote for each at once. */
-    static Substitution equivocating(Seat seat) {
-        return new Substitution(seat, batch -> varied(batch, seat), true);
+    static Substitution equivocating(BehaviourContext replicaId) {
+        return new Substitution(replicaId, batch -> varied(batch, replicaId), true);
     }
 
     /** One envelope is not as its client signed it. */
-    static Substitution forging(Seat seat) {
-        return new Substitution(seat, batch -> withForgedEnvelope(batch, seat), false);
+    static Substitution forging(BehaviourContext replicaId) {
+        return new Substitution(replicaId, batch -> withForgedEnvelope(batch, replicaId), false);
     }
 
     /** What was ordered before is proposed again, at times beside new envelopes. */
-    static Substitution replaying(Seat seat) {
-        return new Substitution(seat, batch -> withOldEnvelopes(batch, seat), false);
+    static Substitution replaying(BehaviourContext replicaId) {
+        return new Substitution(replicaId, batch -> withOldEnvelopes(batch, replicaId), false);
     }
 
     /** Nothing of the first client that it saw is ever proposed. */
-    static Substitution censoring(Seat seat) {
+    static Substitution censoring(BehaviourContext replicaId) {
         Censorship censorship = new Censorship();
-        return new Substitution(seat, censorship::censored, false);
+        return new Substitution(replicaId, censorship::censored, false);
     }
 
     @Override
     public List<Message> instead(int to, Message honest) {
-        if (honest instanceof Message.Propose propose && seat.isOwn(propose.vote())) {
+        if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote())) {
             return proposed(to, propose);
         }
-        if (honest instanceof Message.VoteMessage cast && seat.isOwn(cast.vote())) {
+        if (honest instanceof Message.VoteMessage cast && replicaId.isOwn(cast.vote())) {
             Vote vote = cast.vote();
             return List.of(told(to, vote.slot())
-                    .map(made ->
-                            seat.cast(vote.kind(), vote.slot(), made.batch().digest()))
+                    .map(made -> replicaId.cast(
+                            vote.kind(), vote.slot(), made.batch().digest()))
                     .orElse(honest));
         }
         return List.of(honest);
@@ -89,20 +89,20 @@ final class Substitution implements Misbehaviour {
         Slot slot = honest.vote().slot();
         if (!others.containsKey(slot)) {
             Batch substitute = other.apply(honest.batch());
-            SeatSet deceived = equivocates ? seat.somePeers() : SeatSet.ALL;
-            others.put(slot, new Other(substitute, deceived, SeatSet.NONE));
+            ReplicaSet deceived = equivocates ? replicaId.somePeers() : ReplicaSet.ALL;
+            others.put(slot, new Other(substitute, deceived, ReplicaSet.NONE));
             if (others.size() > SLOTS_KEPT) {
                 others.remove(others.keySet().iterator().next());
             }
         }
-        others.computeIfPresent(slot, (any, made) -> made.tell(to, equivocates && seat.onceIn(2)));
+        others.computeIfPresent(slot, (any, made) -> made.tell(to, equivocates && replicaId.onceIn(2)));
         Batch told = told(to, slot).map(Other::batch).orElse(honest.batch());
-        Message proposal = seat.propose(slot, told);
+        Message proposal = replicaId.propose(slot, told);
         return equivocates
                 ? List.of(
                         proposal,
-                        seat.cast(SignedKind.WRITE, slot, told.digest()),
-                        seat.cast(SignedKind.ACCEPT, slot, told.digest()))
+                        replicaId.cast(SignedKind.WRITE, slot, told.digest()),
+                        replicaId.cast(SignedKind.ACCEPT, slot, told.digest()))
                 : List.of(proposal);
     }
 
@@ -112,14 +112,15 @@ final class Substitution implements Misbehaviour {
     }
 
     /** Another one that looks as good. */
-    static Batch varied(Batch honest, Seat seat) {
+    static Batch varied(Batch honest, BehaviourContext replicaId) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
-        switch (seat.random.below(4)) {
+        switch (replicaId.random.below(4)) {
             case 0 -> envelopes.clear();
             case 1 -> Collections.reverse(envelopes);
             case 2 ->
-                seat.envelopes
-                        .any(seat.random)
+                replicaId
+                        .envelopes
+                        .any(replicaId.random)
                         .filter(old -> !envelopes.contains(old))
                         .ifPresent(envelopes::add);
             default -> envelopes.stream().findFirst().ifPresent(envelopes::remove);
@@ -128,20 +129,24 @@ final class Substitution implements Misbehaviour {
         return varied.equals(honest) ? Batch.EMPTY : varied;
     }
 
-    private static Batch withForgedEnvelope(Batch honest, Seat seat) {
+    private static Batch withForgedEnvelope(Batch honest, BehaviourContext replicaId) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
-        int at = envelopes.isEmpty() ? 0 : seat.random.below(envelopes.size());
+        int at = envelopes.isEmpty() ? 0 : replicaId.random.below(envelopes.size());
         ByteString genuine = envelopes.isEmpty() ? ByteString.EMPTY : envelopes.remove(at);
-        envelopes.add(at, Forgery.of(genuine, seat));
+        envelopes.add(at, Forgery.of(genuine, replicaId));
         return Batch.of(envelopes);
     }
 
-    private static Batch withOldEnvelopes(Batch honest, Seat seat) {
-        if (seat.onceIn(2)) {
-            return seat.batches.any(seat.random).orElse(honest);
+    private static Batch withOldEnvelopes(Batch honest, BehaviourContext replicaId) {
+        if (replicaId.onceIn(2)) {
+            return replicaId.batches.any(replicaId.random).orElse(honest);
         }
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
-        seat.envelopes.any(seat.random).filter(old -> !envelopes.contains(old)).ifPresent(envelopes::add);
+        replicaId
+                .envelopes
+                .any(replicaId.random)
+                .filter(old -> !envelopes.contains(old))
+                .ifPresent(envelopes::add);
         return Batch.of(envelopes);
     }
 
@@ -178,19 +183,20 @@ final class Substitution implements Misbehaviour {
         private Forgery() {}
 
         /** Like a genuine one, with another signature, another operation, another client, or the faulty replica's own signature. */
-        static ByteString of(ByteString genuine, Seat seat) {
+        static ByteString of(ByteString genuine, BehaviourContext replicaId) {
             try {
                 SignedEnvelope envelope = SignedEnvelope.parseFrom(genuine);
-                return forged(envelope, seat).toByteString();
+                return forged(envelope, replicaId).toByteString();
             } catch (InvalidProtocolBufferException e) {
                 return genuine;
             }
         }
 
-        private static SignedEnvelope forged(SignedEnvelope genuine, Seat seat) throws InvalidProtocolBufferException {
+        private static SignedEnvelope forged(SignedEnvelope genuine, BehaviourContext replicaId)
+                throws InvalidProtocolBufferException {
             SignedEnvelope.Builder forged = genuine.toBuilder();
             EnvelopeBody.Builder body = EnvelopeBody.parseFrom(genuine.getBody()).toBuilder();
-            switch (seat.random.below(5)) {
+            switch (replicaId.random.below(5)) {
                 case 0 -> forged.setSignature(ByteString.copyFrom(new byte[SIGNATURE_BYTES]));
                 case 1 -> forged.clearSignature();
                 case 2 -> forged.setBody(stolen(body).build().toByteString());
@@ -199,9 +205,10 @@ final class Substitution implements Misbehaviour {
                             .build()
                             .toByteString());
                 default ->
-                    forged.setBody(body.setClient(seat.place.identity().id().key())
-                            .build()
-                            .toByteString());
+                    forged.setBody(
+                            body.setClient(replicaId.place.identity().id().key())
+                                    .build()
+                                    .toByteString());
             }
             return forged.build();
         }

@@ -15,23 +15,23 @@ final class TermFaults {
 
     /** Never sends STOP or SUSPECT. When it should have handed over, it goes on with empty batches until a peer has moved on. */
     static final class Clinging implements Misbehaviour {
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private Optional<Slot> lastProposed = Optional.empty();
         private boolean isOverdue;
 
-        Clinging(Seat seat) {
-            this.seat = seat;
+        Clinging(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            if (honest instanceof Message.Propose propose && seat.isOwn(propose.vote()) && !isOverdue) {
+            if (honest instanceof Message.Propose propose && replicaId.isOwn(propose.vote()) && !isOverdue) {
                 lastProposed = Optional.of(propose.vote().slot());
             } else if (honest instanceof Message.Stop) {
                 isOverdue = lastProposed.isPresent();
             }
             return honest instanceof Message.Stop || honest instanceof Message.Suspect
-                    ? Seat.nothing()
+                    ? BehaviourContext.nothing()
                     : List.of(honest);
         }
 
@@ -52,31 +52,31 @@ final class TermFaults {
         public void takeInitiative() {
             if (isOverdue) {
                 lastProposed = lastProposed.map(slot -> slot.at(slot.sequence() + 1));
-                lastProposed.ifPresent(slot -> seat.sendToAll(seat.propose(slot, Batch.EMPTY)));
+                lastProposed.ifPresent(slot -> replicaId.sendToAll(replicaId.propose(slot, Batch.EMPTY)));
             }
         }
     }
 
     /** Adds to each STATUS a SUSPECT, a STOP and a PROPOSE for the next regency that it would lead. */
     static final class Usurpation implements Misbehaviour {
-        private final Seat seat;
+        private final BehaviourContext replicaId;
 
-        Usurpation(Seat seat) {
-            this.seat = seat;
+        Usurpation(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
             if (honest instanceof Message.Status status) {
-                Membership membership = seat.place.membership().numbered(status.membership());
+                Membership membership = replicaId.place.membership().numbered(status.membership());
                 for (int ahead = 1; ahead <= membership.size().n(); ahead++) {
                     Slot wanted = membership.slot(status.regency() + ahead, 0);
-                    if (membership.leader(wanted.regency()) == seat.number()) {
+                    if (membership.leader(wanted.regency()) == replicaId.number()) {
                         return List.of(
                                 honest,
                                 new Message.Suspect(wanted.membership(), wanted.regency() - 1),
-                                new Message.Stop(seat.sign(SignedKind.STOP, wanted, Digest.ZERO)),
-                                seat.propose(wanted.at(status.executed() + 1), Batch.EMPTY));
+                                new Message.Stop(replicaId.sign(SignedKind.STOP, wanted, Digest.ZERO)),
+                                replicaId.propose(wanted.at(status.executed() + 1), Batch.EMPTY));
                     }
                 }
             }

@@ -21,10 +21,10 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.byzantine.BehaviourContext.Recent;
 import org.kingcobra.sim.byzantine.MessageFaults.Mutator;
-import org.kingcobra.sim.byzantine.Seat.Recent;
 import org.kingcobra.sim.byzantine.Substitution.Forgery;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** A faulty replica misleads a lagging peer, or misreports its own progress. */
 final class TransferFaults {
@@ -40,16 +40,16 @@ final class TransferFaults {
             NONE_THAT_WAS
         }
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Mutation small;
         private final Recent<Certificate> checkpoints = new Recent<>(8);
         /** A replica that asks again is to hear the same. */
         private final Named named;
 
-        FalseState(Seat seat) {
-            this.seat = seat;
-            this.small = Mutation.small(seat.random);
-            this.named = seat.random.pick(Named.class);
+        FalseState(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.small = Mutation.small(replicaId.random);
+            this.named = replicaId.random.pick(Named.class);
         }
 
         @Override
@@ -79,10 +79,10 @@ final class TransferFaults {
             if (honest instanceof TransferMessage.FoundFile found) {
                 return List.of(new TransferMessage.FoundFile(found.root(), falseBytes(found.bytes())));
             }
-            if (honest instanceof TransferMessage.FoundChunk found && seat.onceIn(4)) {
+            if (honest instanceof TransferMessage.FoundChunk found && replicaId.onceIn(4)) {
                 return List.of(new TransferMessage.Gone(found.sequence()));
             }
-            if (honest instanceof TransferMessage.FoundChunk found && seat.onceIn(2)) {
+            if (honest instanceof TransferMessage.FoundChunk found && replicaId.onceIn(2)) {
                 return List.of(
                         new TransferMessage.FoundChunk(found.sequence(), found.index(), falseBytes(found.bytes())));
             }
@@ -90,7 +90,7 @@ final class TransferFaults {
         }
 
         private TransferMessage other() {
-            Optional<Certificate> known = checkpoints.any(seat.random);
+            Optional<Certificate> known = checkpoints.any(replicaId.random);
             return new TransferMessage.NewestCheckpoint(
                     named == Named.NONE_THAT_WAS ? known.map(this::thatNeverWas) : known);
         }
@@ -99,7 +99,8 @@ final class TransferFaults {
         private Certificate thatNeverWas(Certificate checkpoint) {
             Slot slot = checkpoint.slot();
             long sequence = slot.sequence()
-                    + (1 + seat.random.below(4)) * (long) seat.place.settings().checkpointInterval();
+                    + (1 + replicaId.random.below(4))
+                            * (long) replicaId.place.settings().checkpointInterval();
             return new Certificate(
                     checkpoint.kind(),
                     new Slot(slot.membership(), slot.regency(), sequence),
@@ -110,37 +111,39 @@ final class TransferFaults {
         private Manifest falseManifest(Manifest honest) {
             List<Digest> digests = new ArrayList<>(honest.digests());
             int pages = honest.pages();
-            if (digests.isEmpty() || seat.onceIn(4)) {
+            if (digests.isEmpty() || replicaId.onceIn(4)) {
                 digests.add(Digest.ZERO);
                 pages++;
-            } else if (seat.onceIn(3) && digests.size() > 1) {
-                digests.remove(seat.random.below(digests.size()));
-            } else if (seat.onceIn(2)) {
-                digests.set(seat.random.below(digests.size()), Digest.ZERO);
+            } else if (replicaId.onceIn(3) && digests.size() > 1) {
+                digests.remove(replicaId.random.below(digests.size()));
+            } else if (replicaId.onceIn(2)) {
+                digests.set(replicaId.random.below(digests.size()), Digest.ZERO);
             }
             return new Manifest(honest.summary(), pages, digests);
         }
 
         private ByteString falseBytes(ByteString honest) {
-            if (honest.isEmpty() || seat.onceIn(4)) {
+            if (honest.isEmpty() || replicaId.onceIn(4)) {
                 return honest.concat(ByteString.copyFromUtf8("more"));
             }
             byte[] changed = honest.toByteArray();
-            changed[seat.random.below(changed.length)] ^= 1;
+            changed[replicaId.random.below(changed.length)] ^= 1;
             return ByteString.copyFrom(changed);
         }
 
         /** Gives those who are behind the false hope of an old state. */
         @Override
         public void heard(int from, Message message) {
-            if (message instanceof Message.Status && seat.onceIn(2)) {
-                checkpoints.any(seat.random).ifPresent(old -> seat.place.send(from, new Message.StableCheckpoint(old)));
+            if (message instanceof Message.Status && replicaId.onceIn(2)) {
+                checkpoints
+                        .any(replicaId.random)
+                        .ifPresent(old -> replicaId.place.send(from, new Message.StableCheckpoint(old)));
             }
         }
 
         private List<Message> falseDecision(Message.Decided honest) {
             Certificate certificate = honest.certificate();
-            return switch (seat.random.below(3)) {
+            return switch (replicaId.random.below(3)) {
                 case 0 -> List.of(new Message.Decided(certificate, falseBatch(honest.batch())));
                 case 1 -> {
                     Batch other = falseBatch(honest.batch());
@@ -155,10 +158,10 @@ final class TransferFaults {
 
         private Batch falseBatch(Batch batch) {
             List<ByteString> envelopes = new ArrayList<>(batch.envelopes());
-            if (envelopes.isEmpty() || seat.onceIn(2)) {
-                seat.envelopes.any(seat.random).ifPresent(envelopes::add);
+            if (envelopes.isEmpty() || replicaId.onceIn(2)) {
+                replicaId.envelopes.any(replicaId.random).ifPresent(envelopes::add);
             } else {
-                envelopes.set(0, Forgery.of(envelopes.get(0), seat));
+                envelopes.set(0, Forgery.of(envelopes.get(0), replicaId));
             }
             return Batch.of(envelopes);
         }
@@ -179,13 +182,13 @@ final class TransferFaults {
             HIGHER_SEQUENCE
         }
 
-        private final Seat seat;
+        private final BehaviourContext replicaId;
         private final Shown shown;
         private final TreeMap<Long, Snapshot> invented = new TreeMap<>();
 
-        InventedState(Seat seat) {
-            this.seat = seat;
-            this.shown = seat.random.pick(List.of(Shown.values()));
+        InventedState(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.shown = replicaId.random.pick(List.of(Shown.values()));
         }
 
         @Override
@@ -229,15 +232,17 @@ final class TransferFaults {
         }
 
         private void answer(int to, TransferMessage answer) {
-            seat.place.send(to, answer);
+            replicaId.place.send(to, answer);
         }
 
         /** The same to everybody who asks. */
         private Optional<Certificate> claim(Certificate signed) {
-            long ahead = shown == Shown.HIGHER_SEQUENCE ? seat.place.settings().checkpointInterval() : 0;
+            long ahead =
+                    shown == Shown.HIGHER_SEQUENCE ? replicaId.place.settings().checkpointInterval() : 0;
             long sequence = signed.sequence() + ahead;
             if (!invented.containsKey(sequence)) {
-                seat.place
+                replicaId
+                        .place
                         .state()
                         .flatMap(state -> invent(state, signed, sequence))
                         .ifPresent(this::keep);
@@ -284,13 +289,13 @@ final class TransferFaults {
     static final class Staleness implements Misbehaviour {
         private static final long FAR = 1L << 40;
 
-        private final Seat seat;
-        private final SeatSet late;
+        private final BehaviourContext replicaId;
+        private final ReplicaSet late;
         private final Map<ByteString, FastRead.Answer> reads = new HashMap<>(); // never iterated
 
-        Staleness(Seat seat) {
-            this.seat = seat;
-            this.late = seat.somePeers();
+        Staleness(BehaviourContext replicaId) {
+            this.replicaId = replicaId;
+            this.late = replicaId.somePeers();
         }
 
         @Override
@@ -298,10 +303,10 @@ final class TransferFaults {
             boolean decides =
                     honest instanceof Message.VoteMessage cast && cast.vote().kind() == SignedKind.ACCEPT;
             if (decides && late.has(to)) {
-                return Seat.nothing();
+                return BehaviourContext.nothing();
             }
             return honest instanceof Message.Status status
-                    ? List.of(seat.onceIn(2) ? old(status) : ahead(status))
+                    ? List.of(replicaId.onceIn(2) ? old(status) : ahead(status))
                     : List.of(honest);
         }
 
@@ -317,17 +322,18 @@ final class TransferFaults {
         @Override
         public Optional<FastRead.Answer> insteadOfRead(ByteString query, FastRead.Answer honest) {
             FastRead.Answer old = reads.computeIfAbsent(query, unused -> honest);
-            long executed = seat.onceIn(2) ? FAR : old.mark().executed();
+            long executed = replicaId.onceIn(2) ? FAR : old.mark().executed();
             ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);
             return Optional.of(new FastRead.Answer(mark, old.digest(), old.result()));
         }
 
         @Override
         public void takeInitiative() {
-            Message.Status beginner = new Message.Status(seat.place.membership().id(), 0, false, 0, 0, 0);
-            seat.place.send(seat.anyPeer(), beginner);
-            seat.place.send(seat.anyPeer(), new TransferMessage.AskManifest(0));
-            seat.place.send(seat.anyPeer(), new TransferMessage.AskChunk(FAR, -1));
+            Message.Status beginner =
+                    new Message.Status(replicaId.place.membership().id(), 0, false, 0, 0, 0);
+            replicaId.place.send(replicaId.anyPeer(), beginner);
+            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.AskManifest(0));
+            replicaId.place.send(replicaId.anyPeer(), new TransferMessage.AskChunk(FAR, -1));
         }
     }
 }

@@ -9,10 +9,10 @@ import org.kingcobra.sim.kernel.RandomStream;
  * Two replicas with one key, and who can hear whom in a few rounds (Twins, OPODIS 2021): equivocation, double votes and amnesia, by
  * programs none of which misbehaves.
  *
- * @param seat whose key is used twice
+ * @param replicaId whose key is used twice
  * @param rounds what happens one after the other, before everybody hears everybody
  */
-public record TwinScenario(int replicas, int seat, List<Round> rounds) {
+public record TwinScenario(int replicas, int replicaId, List<Round> rounds) {
     /**
      * Who is together with whom, and how long.
      *
@@ -33,7 +33,7 @@ public record TwinScenario(int replicas, int seat, List<Round> rounds) {
     }
 
     /** A few rounds, drawn at random. */
-    public static TwinScenario random(int replicas, int seat, long roundMicros, RandomStream random) {
+    public static TwinScenario random(int replicas, int replicaId, long roundMicros, RandomStream random) {
         List<Round> rounds = new ArrayList<>();
         int count = 2 + random.below(6);
         for (int round = 0; round < count; round++) {
@@ -43,7 +43,7 @@ public record TwinScenario(int replicas, int seat, List<Round> rounds) {
             }
             rounds.add(new Round(sides, 1 + random.exponential(roundMicros)));
         }
-        return new TwinScenario(replicas, seat, rounds);
+        return new TwinScenario(replicas, replicaId, rounds);
     }
 
     /** The node of the second twin. */

@@ -43,15 +43,15 @@ final class Accountability {
         }
 
         @Override
-        public void reported(long atMicros, int seat, Evidence evidence) {
+        public void reported(long atMicros, int replicaId, Evidence evidence) {
             if (facts.isAccountable(evidence.accused())) {
-                add(atMicros, seat, evidence, "there is evidence against an honest one");
+                add(atMicros, replicaId, evidence, "there is evidence against an honest one");
             }
-            if (facts.isCorrect(seat) && !facts.proves().test(evidence)) {
-                add(atMicros, seat, evidence, "the evidence proves nothing");
+            if (facts.isCorrect(replicaId) && !facts.proves().test(evidence)) {
+                add(atMicros, replicaId, evidence, "the evidence proves nothing");
             }
-            if (facts.isCorrect(seat) && evidence instanceof Evidence.ForgedEnvelope forged && isSigned(forged)) {
-                add(atMicros, seat, evidence, "the envelope that it proposed was signed by its client");
+            if (facts.isCorrect(replicaId) && evidence instanceof Evidence.ForgedEnvelope forged && isSigned(forged)) {
+                add(atMicros, replicaId, evidence, "the envelope that it proposed was signed by its client");
             }
         }
 
@@ -77,24 +77,24 @@ final class Accountability {
 
         /** No proof, and wrong all the same. */
         @Override
-        public void suspected(long atMicros, int seat, int suspect, String why) {
+        public void suspected(long atMicros, int replicaId, int suspect, String why) {
             if (facts.isAccountable(suspect)) {
                 findings.add(new Violation(
                         "I10",
                         atMicros,
-                        seat,
+                        replicaId,
                         0,
-                        "replica " + seat + " suspects replica " + suspect + ", which is honest: " + why));
+                        "replica " + replicaId + " suspects replica " + suspect + ", which is honest: " + why));
             }
         }
 
-        private void add(long atMicros, int seat, Evidence evidence, String what) {
+        private void add(long atMicros, int replicaId, Evidence evidence, String what) {
             findings.add(new Violation(
                     "I10",
                     atMicros,
-                    seat,
+                    replicaId,
                     0,
-                    "replica " + seat + " reports replica " + evidence.accused() + ": " + what));
+                    "replica " + replicaId + " reports replica " + evidence.accused() + ": " + what));
         }
     }
 

@@ -17,7 +17,7 @@ import org.kingcobra.sim.check.Check.Executed;
 final class AgreedClock implements Check {
     private static final String ID = "I16";
 
-    private record Shown(int seat, long agreedMicros) {}
+    private record Shown(int replicaId, long agreedMicros) {}
 
     private final Configuration genesis;
 
@@ -39,7 +39,7 @@ final class AgreedClock implements Check {
     }
 
     @Override
-    public void toldClock(long atMicros, int seat, long readingMicros) {
+    public void toldClock(long atMicros, int replicaId, long readingMicros) {
         highestHonestMicros = Math.max(highestHonestMicros, readingMicros);
     }
 
@@ -48,23 +48,23 @@ final class AgreedClock implements Check {
         configurations.putIfAbsent(
                 event.host().membership().configuredAt(), event.host().configuration());
         long agreed = event.host().agreedTimeMicros();
-        Shown first = shown.computeIfAbsent(event.sequence(), unused -> new Shown(event.seat(), agreed));
+        Shown first = shown.computeIfAbsent(event.sequence(), unused -> new Shown(event.replicaId(), agreed));
         if (first.agreedMicros() != agreed) {
             add(
                     event,
-                    "replica " + event.seat() + " has come to time " + agreed + ", replica " + first.seat() + " to "
-                            + first.agreedMicros());
+                    "replica " + event.replicaId() + " has come to time " + agreed + ", replica " + first.replicaId()
+                            + " to " + first.agreedMicros());
         }
     }
 
     /** Whether the key is in the genesis. */
     boolean isFounder(ClientId key) {
-        return genesis.seatOf(key) >= 0;
+        return genesis.replicaIdOf(key) >= 0;
     }
 
     /** Whether the key has a seat in the batch that is executed once more. */
     boolean isSeated(ClientId key) {
-        return current.seatOf(key) >= 0;
+        return current.replicaIdOf(key) >= 0;
     }
 
     void beginBatch(long sequence) {
@@ -78,7 +78,7 @@ final class AgreedClock implements Check {
      * before it. Whether time has advanced.
      */
     boolean take(ClientId replica, boolean isLatest, long readingMicros) {
-        if (!isLatest || !current.votes(current.seatOf(replica)) || !readThisBatch.add(replica)) {
+        if (!isLatest || !current.votes(current.replicaIdOf(replica)) || !readThisBatch.add(replica)) {
             return false;
         }
         latest.put(replica, readingMicros);
@@ -99,9 +99,12 @@ final class AgreedClock implements Check {
 
     /** A batch was executed once more, by the plain rule. */
     void endBatch(Executed event) {
-        Shown host = shown.getOrDefault(event.sequence(), new Shown(event.seat(), nowMicros));
+        Shown host = shown.getOrDefault(event.sequence(), new Shown(event.replicaId(), nowMicros));
         if (host.agreedMicros() != nowMicros) {
-            add(event, "replica " + host.seat() + " has come to time " + host.agreedMicros() + ", not to " + nowMicros);
+            add(
+                    event,
+                    "replica " + host.replicaId() + " has come to time " + host.agreedMicros() + ", not to "
+                            + nowMicros);
         }
         if (nowMicros > highestHonestMicros) {
             add(
@@ -112,6 +115,6 @@ final class AgreedClock implements Check {
     }
 
     private void add(Executed event, String what) {
-        findings.add(new Violation(ID, event.atMicros(), event.seat(), event.sequence(), what));
+        findings.add(new Violation(ID, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

@@ -8,8 +8,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
@@ -35,8 +35,8 @@ final class Agreement implements Check {
     public void executed(Executed event) {
         Optional<Executed> first = history.add(event);
         first.filter(one -> !one.chainHead().equals(event.chainHead()))
-                .ifPresent(
-                        one -> add(event.atMicros(), event.seat(), event.sequence(), Divergence.between(one, event)));
+                .ifPresent(one ->
+                        add(event.atMicros(), event.replicaId(), event.sequence(), Divergence.between(one, event)));
     }
 
     @Override
@@ -45,9 +45,9 @@ final class Agreement implements Check {
         if (first != null && !first.state().equals(event.state())) {
             add(
                     event.atMicros(),
-                    event.seat(),
+                    event.replicaId(),
                     event.sequence(),
-                    "replica " + event.seat() + " and replica " + first.seat()
+                    "replica " + event.replicaId() + " and replica " + first.replicaId()
                             + " have different states"
                             + (findings.has(ID) ? "" : ", although no reply until then differed"));
         }
@@ -55,15 +55,15 @@ final class Agreement implements Check {
 
     @Override
     public void restored(Restored event) {
-        compare(event.atMicros(), event.seat(), event.sequence(), event.chainHead());
+        compare(event.atMicros(), event.replicaId(), event.sequence(), event.chainHead());
     }
 
     @Override
     public void ended(Ending event) {
         for (Standing standing : event.replicas()) {
             if (standing.host().isPresent()) {
-                ReplicaHost host = standing.host().get();
-                compare(event.atMicros(), standing.seat(), host.sequence(), host.chainHead());
+                BatchExecutor host = standing.host().get();
+                compare(event.atMicros(), standing.replicaId(), host.sequence(), host.chainHead());
             }
         }
         compareStates(event);
@@ -82,17 +82,18 @@ final class Agreement implements Check {
         }
     }
 
-    private void compare(long atMicros, Standing standing, ReplicaHost host, Standing first) {
-        ReplicaHost other = first.host().orElseThrow();
+    private void compare(long atMicros, Standing standing, BatchExecutor host, Standing first) {
+        BatchExecutor other = first.host().orElseThrow();
         MapDifference<String, Digest> roots = Maps.difference(other.stateRoots(), host.stateRoots());
         StateImage state = host.snapshot();
         StateImage others = other.snapshot();
         if (!roots.areEqual() || !state.equals(others)) {
             add(
                     atMicros,
-                    standing.seat(),
+                    standing.replicaId(),
                     host.sequence(),
-                    "replica " + standing.seat() + " and replica " + first.seat() + " end with different states"
+                    "replica " + standing.replicaId() + " and replica " + first.replicaId()
+                            + " end with different states"
                             + (roots.areEqual()
                                     ? ", of which the digests do not tell"
                                     : " of "
@@ -105,20 +106,20 @@ final class Agreement implements Check {
         }
     }
 
-    private void compare(long atMicros, int seat, long sequence, Digest head) {
+    private void compare(long atMicros, int replicaId, long sequence, Digest head) {
         boolean isOther =
                 sequence > 0 && history.chainHead(sequence).filter(head::equals).isEmpty();
         if (isOther) {
             add(
                     atMicros,
-                    seat,
+                    replicaId,
                     sequence,
-                    "replica " + seat + " stands after a history that no correct replica executed");
+                    "replica " + replicaId + " stands after a history that no correct replica executed");
         }
     }
 
-    private void add(long atMicros, int seat, long sequence, String what) {
-        findings.add(new Violation(ID, atMicros, seat, sequence, what));
+    private void add(long atMicros, int replicaId, long sequence, String what) {
+        findings.add(new Violation(ID, atMicros, replicaId, sequence, what));
     }
 
     /** Says in which command two replicas first came to different results. */
@@ -138,8 +139,8 @@ final class Agreement implements Check {
 
         private String describe() {
             if (!one.envelopes().equals(other.envelopes())) {
-                return "replica " + other.seat() + " executed a batch of "
-                        + other.envelopes().size() + " envelopes, replica " + one.seat() + " another one of "
+                return "replica " + other.replicaId() + " executed a batch of "
+                        + other.envelopes().size() + " envelopes, replica " + one.replicaId() + " another one of "
                         + one.envelopes().size();
             }
             List<Execution.Answer> ones = one.execution().leaves();
@@ -154,10 +155,10 @@ final class Agreement implements Check {
                 command += first.getReply().getResultsCount();
             }
             return ones.size() == others.size()
-                    ? "replica " + other.seat() + " executed the same batch as replica " + one.seat()
+                    ? "replica " + other.replicaId() + " executed the same batch as replica " + one.replicaId()
                             + ", after another history"
-                    : "replica " + other.seat() + " answered " + others.size() + " times to the same batch, replica "
-                            + one.seat() + " " + ones.size() + " times";
+                    : "replica " + other.replicaId() + " answered " + others.size()
+                            + " times to the same batch, replica " + one.replicaId() + " " + ones.size() + " times";
         }
 
         private String inLeaf(Leaf first, Leaf second, int commandsBefore) {
@@ -169,16 +170,17 @@ final class Agreement implements Check {
                 if (!result.equals(another)) {
                     return "command " + (commandsBefore + i) + " of equal batches, operation "
                             + (ones.getFirstOperation() + i) + " of client " + abbreviated(ones.getClient())
-                            + ", is the first to differ: replica " + one.seat() + " came to " + text(result, another)
+                            + ", is the first to differ: replica " + one.replicaId() + " came to "
+                            + text(result, another)
                             + ", replica "
-                            + other.seat() + " to " + text(another, result)
+                            + other.replicaId() + " to " + text(another, result)
                             + "; the service is not deterministic or its snapshot is not all of it, and neither replica is to blame";
                 }
             }
             ByteString told = first.toByteString();
             ByteString toldByOther = second.toByteString();
-            return "replica " + one.seat() + " told its subscribers or client " + Bytes.shown(told, toldByOther)
-                    + ", replica " + other.seat() + " " + Bytes.shown(toldByOther, told) + ", after equal batches";
+            return "replica " + one.replicaId() + " told its subscribers or client " + Bytes.shown(told, toldByOther)
+                    + ", replica " + other.replicaId() + " " + Bytes.shown(toldByOther, told) + ", after equal batches";
         }
 
         /** What of a result tells it from another one. */
@@ -217,44 +219,44 @@ final class Agreement implements Check {
         }
 
         @Override
-        public void diverged(long atMicros, int seat, long sequence) {
-            divergedAt.put(seat, sequence);
+        public void diverged(long atMicros, int replicaId, long sequence) {
+            divergedAt.put(replicaId, sequence);
             findings.add(new Violation(
                     "I1",
                     atMicros,
-                    seat,
+                    replicaId,
                     sequence,
-                    "replica " + seat + " has diverged from a quorum, and has noticed"));
+                    "replica " + replicaId + " has diverged from a quorum, and has noticed"));
         }
 
         @Override
         public void restored(Restored event) {
             divergedAt.computeIfPresent(
-                    event.seat(), (seat, sequence) -> event.sequence() >= sequence ? null : sequence);
+                    event.replicaId(), (replicaId, sequence) -> event.sequence() >= sequence ? null : sequence);
         }
 
         /** Where its own state is that of a later checkpoint it has come right by itself. */
         @Override
-        public void stabilised(long atMicros, int seat, long sequence) {
-            divergedAt.computeIfPresent(seat, (unused, diverged) -> sequence > diverged ? null : diverged);
+        public void stabilised(long atMicros, int replicaId, long sequence) {
+            divergedAt.computeIfPresent(replicaId, (unused, diverged) -> sequence > diverged ? null : diverged);
         }
 
         /** It begins again with what its disk holds, and notices again if that is wrong. */
         @Override
-        public void crashed(long atMicros, int seat) {
-            divergedAt.remove(seat);
+        public void crashed(long atMicros, int replicaId) {
+            divergedAt.remove(replicaId);
         }
 
         @Override
         public void ended(Ending event) {
-            divergedAt.forEach((seat, sequence) -> {
-                if (facts.isCorrect(seat)) {
+            divergedAt.forEach((replicaId, sequence) -> {
+                if (facts.isCorrect(replicaId)) {
                     findings.add(new Violation(
                             "I9",
                             event.atMicros(),
-                            seat,
+                            replicaId,
                             sequence,
-                            "replica " + seat + " has diverged and was never given the state of the others"));
+                            "replica " + replicaId + " has diverged and was never given the state of the others"));
                 }
             });
         }

@@ -21,32 +21,32 @@ final class Bounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
-        stableBefore.put(seat, stable.getOrDefault(seat, 0L));
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        stableBefore.put(replicaId, stable.getOrDefault(replicaId, 0L));
     }
 
     @Override
-    public void stabilised(long atMicros, int seat, long sequence) {
-        stable.merge(seat, sequence, Math::max);
-        stableBefore.computeIfPresent(seat, (any, before) -> sequence < before ? before : null);
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        stable.merge(replicaId, sequence, Math::max);
+        stableBefore.computeIfPresent(replicaId, (any, before) -> sequence < before ? before : null);
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage usage) {
+    public void held(long atMicros, int replicaId, ResourceUsage usage) {
         expect(
                 atMicros,
-                seat,
+                replicaId,
                 "pending envelopes",
                 usage.pendingEnvelopes(),
                 facts.settings().pendingEnvelopesMax());
-        long snapshots = stableBefore.containsKey(seat) ? 2 : 1;
-        expect(atMicros, seat, "open sequences", usage.openSequences(), snapshots * facts.openMax());
-        expect(atMicros, seat, "states", usage.states(), facts.statesMax());
+        long snapshots = stableBefore.containsKey(replicaId) ? 2 : 1;
+        expect(atMicros, replicaId, "open sequences", usage.openSequences(), snapshots * facts.openMax());
+        expect(atMicros, replicaId, "states", usage.states(), facts.statesMax());
     }
 
-    private void expect(long atMicros, int seat, String what, long kept, long most) {
-        if (facts.isHonest(seat) && kept > most) {
-            findings.add(new Violation("I13", atMicros, seat, 0, "it keeps " + kept + " " + what + " of " + most));
+    private void expect(long atMicros, int replicaId, String what, long kept, long most) {
+        if (facts.isHonest(replicaId) && kept > most) {
+            findings.add(new Violation("I13", atMicros, replicaId, 0, "it keeps " + kept + " " + what + " of " + most));
         }
     }
 }

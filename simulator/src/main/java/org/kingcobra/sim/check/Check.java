@@ -8,9 +8,9 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Incarnation;
 import org.kingcobra.bft.internal.order.Message;
@@ -25,19 +25,19 @@ public interface Check {
     default void signed(Signed event) {}
 
     /** A replica says something to one peer or several, perhaps not for the first time. */
-    default void said(long atMicros, int seat, Message message) {}
+    default void said(long atMicros, int replicaId, Message message) {}
 
     /** An envelope has come to a replica from the client that signed it. */
-    default void arrived(int seat, ByteString envelope) {}
+    default void arrived(int replicaId, ByteString envelope) {}
 
     /** A replica sees its link to a peer close. */
-    default void unlinked(int seat, int peer) {}
+    default void unlinked(int replicaId, int peer) {}
 
     /** A message of a replica that misbehaves has reached a correct one. */
-    default void heard(long atMicros, int seat, Message message) {}
+    default void heard(long atMicros, int replicaId, Message message) {}
 
     /** A replica starts with what its disk holds. */
-    default void began(long atMicros, int seat, Incarnation incarnation) {}
+    default void began(long atMicros, int replicaId, Incarnation incarnation) {}
 
     /** A replica has executed the next batch. */
     default void executed(Executed event) {}
@@ -52,10 +52,10 @@ public interface Check {
     default void restored(Restored event) {}
 
     /** A replica has cut its log below a sequence. */
-    default void stabilised(long atMicros, int seat, long sequence) {}
+    default void stabilised(long atMicros, int replicaId, long sequence) {}
 
     /** A replica has lost what it had not written. */
-    default void crashed(long atMicros, int seat) {}
+    default void crashed(long atMicros, int replicaId) {}
 
     /** An honest client believes an answer. */
     default void answered(Answered event) {}
@@ -70,19 +70,19 @@ public interface Check {
     default void blamed(long atMicros, int node, ReplicaFault fault) {}
 
     /** A replica has seen another behave as if it were faulty; links have changed nothing on the way. */
-    default void suspected(long atMicros, int seat, int suspect, String why) {}
+    default void suspected(long atMicros, int replicaId, int suspect, String why) {}
 
     /** A quorum has diverged from the replica. */
-    default void diverged(long atMicros, int seat, long sequence) {}
+    default void diverged(long atMicros, int replicaId, long sequence) {}
 
     /** A replica tells the group what its clock shows. */
-    default void toldClock(long atMicros, int seat, long readingMicros) {}
+    default void toldClock(long atMicros, int replicaId, long readingMicros) {}
 
     /** A replica has evidence against another. */
-    default void reported(long atMicros, int seat, Evidence evidence) {}
+    default void reported(long atMicros, int replicaId, Evidence evidence) {}
 
     /** How much a replica keeps in memory. */
-    default void held(long atMicros, int seat, ResourceUsage usage) {}
+    default void held(long atMicros, int replicaId, ResourceUsage usage) {}
 
     /** The run is over: all was healed, and correct clients had their time to end. */
     default void ended(Ending event) {}
@@ -100,7 +100,7 @@ public interface Check {
      * @param envelopes as ordered
      * @param host as it is now, to look at
      */
-    record Executed(long atMicros, int seat, List<ByteString> envelopes, Execution execution, ReplicaHost host) {
+    record Executed(long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor host) {
         public Executed {
             envelopes = ImmutableList.copyOf(envelopes);
         }
@@ -119,11 +119,11 @@ public interface Check {
      *
      * @param batch its digest
      */
-    record Judged(long atMicros, int seat, long sequence, Digest batch, Verdict verdict) {}
+    record Judged(long atMicros, int replicaId, long sequence, Digest batch, Verdict verdict) {}
 
-    record Summarised(long atMicros, int seat, long sequence, Digest state) {}
+    record Summarised(long atMicros, int replicaId, long sequence, Digest state) {}
 
-    record Restored(long atMicros, int seat, long sequence, Digest chainHead) {}
+    record Restored(long atMicros, int replicaId, long sequence, Digest chainHead) {}
 
     /**
      * What a client believes.
@@ -173,7 +173,7 @@ public interface Check {
      * @param host if it runs
      * @param hasArchive whether its old blocks can be read. A replica fetches them after it has taken over a state
      */
-    record Standing(int seat, Optional<ReplicaHost> host, boolean hasArchive) {}
+    record Standing(int replicaId, Optional<BatchExecutor> host, boolean hasArchive) {}
 
     record Unanswered(int node, long operation, long sinceMicros) {}
 }

@@ -115,12 +115,12 @@ public final class Checks implements Check {
     }
 
     /** Also of an amnesiac replica. */
-    private List<Check> ifHonest(int seat, String event) {
-        return facts.isHonest(seat) ? listeners(event) : List.of();
+    private List<Check> ifHonest(int replicaId, String event) {
+        return facts.isHonest(replicaId) ? listeners(event) : List.of();
     }
 
-    private List<Check> ifCorrect(int seat, String event) {
-        return facts.isCorrect(seat) ? listeners(event) : List.of();
+    private List<Check> ifCorrect(int replicaId, String event) {
+        return facts.isCorrect(replicaId) ? listeners(event) : List.of();
     }
 
     @Override
@@ -133,72 +133,72 @@ public final class Checks implements Check {
 
     /** Of faulty replicas, too, as far as they keep to the protocol: others' votes may rest on theirs. */
     @Override
-    public void said(long atMicros, int seat, Message message) {
+    public void said(long atMicros, int replicaId, Message message) {
         for (Check invariant : listeners("said")) {
-            invariant.said(atMicros, seat, message);
+            invariant.said(atMicros, replicaId, message);
         }
     }
 
     @Override
-    public void arrived(int seat, ByteString envelope) {
+    public void arrived(int replicaId, ByteString envelope) {
         for (Check invariant : listeners("arrived")) {
-            invariant.arrived(seat, envelope);
+            invariant.arrived(replicaId, envelope);
         }
     }
 
     @Override
-    public void unlinked(int seat, int peer) {
+    public void unlinked(int replicaId, int peer) {
         for (Check invariant : listeners("unlinked")) {
-            invariant.unlinked(seat, peer);
+            invariant.unlinked(replicaId, peer);
         }
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
         for (Check invariant : listeners("began")) {
-            invariant.began(atMicros, seat, incarnation);
+            invariant.began(atMicros, replicaId, incarnation);
         }
     }
 
     @Override
     public void executed(Executed event) {
-        for (Check invariant : ifHonest(event.seat(), "executed")) {
+        for (Check invariant : ifHonest(event.replicaId(), "executed")) {
             invariant.executed(event);
         }
     }
 
     @Override
     public void judged(Judged event) {
-        for (Check invariant : ifHonest(event.seat(), "judged")) {
+        for (Check invariant : ifHonest(event.replicaId(), "judged")) {
             invariant.judged(event);
         }
     }
 
     @Override
     public void summarised(Summarised event) {
-        for (Check invariant : ifHonest(event.seat(), "summarised")) {
+        for (Check invariant : ifHonest(event.replicaId(), "summarised")) {
             invariant.summarised(event);
         }
     }
 
     @Override
     public void restored(Restored event) {
-        for (Check invariant : ifHonest(event.seat(), "restored")) {
+        for (Check invariant : ifHonest(event.replicaId(), "restored")) {
             invariant.restored(event);
         }
     }
 
     @Override
-    public void stabilised(long atMicros, int seat, long sequence) {
-        for (Check invariant : ifHonest(seat, "stabilised")) {
-            invariant.stabilised(atMicros, seat, sequence);
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        for (Check invariant : ifHonest(replicaId, "stabilised")) {
+            invariant.stabilised(atMicros, replicaId, sequence);
         }
     }
 
     @Override
-    public void crashed(long atMicros, int seat) {
-        for (Check invariant : ifHonest(seat, "crashed")) {
-            invariant.crashed(atMicros, seat);
+    public void crashed(long atMicros, int replicaId) {
+        for (Check invariant : ifHonest(replicaId, "crashed")) {
+            invariant.crashed(atMicros, replicaId);
         }
     }
 
@@ -231,53 +231,53 @@ public final class Checks implements Check {
     }
 
     @Override
-    public void toldClock(long atMicros, int seat, long readingMicros) {
-        for (Check invariant : ifHonest(seat, "toldClock")) {
-            invariant.toldClock(atMicros, seat, readingMicros);
+    public void toldClock(long atMicros, int replicaId, long readingMicros) {
+        for (Check invariant : ifHonest(replicaId, "toldClock")) {
+            invariant.toldClock(atMicros, replicaId, readingMicros);
         }
     }
 
     @Override
-    public void reported(long atMicros, int seat, Evidence evidence) {
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
         for (Check invariant : listeners("reported")) {
-            invariant.reported(atMicros, seat, evidence);
+            invariant.reported(atMicros, replicaId, evidence);
         }
     }
 
     @Override
-    public void suspected(long atMicros, int seat, int suspect, String why) {
-        for (Check invariant : ifCorrect(seat, "suspected")) {
-            invariant.suspected(atMicros, seat, suspect, why);
+    public void suspected(long atMicros, int replicaId, int suspect, String why) {
+        for (Check invariant : ifCorrect(replicaId, "suspected")) {
+            invariant.suspected(atMicros, replicaId, suspect, why);
         }
     }
 
     @Override
-    public void diverged(long atMicros, int seat, long sequence) {
-        for (Check invariant : ifCorrect(seat, "diverged")) {
-            invariant.diverged(atMicros, seat, sequence);
+    public void diverged(long atMicros, int replicaId, long sequence) {
+        for (Check invariant : ifCorrect(replicaId, "diverged")) {
+            invariant.diverged(atMicros, replicaId, sequence);
         }
     }
 
     @Override
-    public void heard(long atMicros, int seat, Message message) {
-        if (facts.isHonest(seat)) {
+    public void heard(long atMicros, int replicaId, Message message) {
+        if (facts.isHonest(replicaId)) {
             for (Check invariant : listeners("heard")) {
-                invariant.heard(atMicros, seat, message);
+                invariant.heard(atMicros, replicaId, message);
             }
         }
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage usage) {
-        for (Check invariant : ifHonest(seat, "held")) {
-            invariant.held(atMicros, seat, usage);
+    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+        for (Check invariant : ifHonest(replicaId, "held")) {
+            invariant.held(atMicros, replicaId, usage);
         }
     }
 
     @Override
     public void ended(Ending event) {
         List<Standing> correct = event.replicas().stream()
-                .filter(standing -> facts.isCorrect(standing.seat()))
+                .filter(standing -> facts.isCorrect(standing.replicaId()))
                 .toList();
         Ending ofCorrect = new Ending(event.atMicros(), correct, event.unanswered());
         for (Check invariant : listeners("ended")) {

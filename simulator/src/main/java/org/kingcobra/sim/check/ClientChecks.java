@@ -64,13 +64,13 @@ final class ClientChecks {
             }
             for (Standing standing : event.replicas()) {
                 long executed = standing.host().map(host -> host.sequence()).orElse(Long.MAX_VALUE);
-                if (facts.isCorrect(standing.seat()) && executed < last) {
+                if (facts.isCorrect(standing.replicaId()) && executed < last) {
                     findings.add(new Violation(
                             "I8",
                             event.atMicros(),
-                            standing.seat(),
+                            standing.replicaId(),
                             last,
-                            "clients were told of this batch, and replica " + standing.seat() + " ends at "
+                            "clients were told of this batch, and replica " + standing.replicaId() + " ends at "
                                     + executed));
                 }
             }

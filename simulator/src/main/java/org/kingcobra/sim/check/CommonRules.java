@@ -44,10 +44,10 @@ final class CommonRules implements Check {
         if (first != null && first.verdict() != event.verdict()) {
             add(
                     event.atMicros(),
-                    event.seat(),
+                    event.replicaId(),
                     event.sequence(),
-                    "replica " + event.seat() + " takes a batch for " + event.verdict() + ", and replica "
-                            + first.seat() + " for " + first.verdict());
+                    "replica " + event.replicaId() + " takes a batch for " + event.verdict() + ", and replica "
+                            + first.replicaId() + " for " + first.verdict());
         }
     }
 
@@ -61,9 +61,9 @@ final class CommonRules implements Check {
     }
 
     @Override
-    public void said(long atMicros, int seat, Message message) {
+    public void said(long atMicros, int replicaId, Message message) {
         Votes.in(message)
-                .filter(vote -> vote.replica() == seat && ABOUT_A_SEQUENCE.contains(vote.kind()))
+                .filter(vote -> vote.replica() == replicaId && ABOUT_A_SEQUENCE.contains(vote.kind()))
                 .ifPresent(vote -> check(atMicros, vote));
     }
 
@@ -85,7 +85,7 @@ final class CommonRules implements Check {
         }
     }
 
-    private void add(long atMicros, int seat, long sequence, String what) {
-        findings.add(new Violation("I18", atMicros, seat, sequence, what));
+    private void add(long atMicros, int replicaId, long sequence, String what) {
+        findings.add(new Violation("I18", atMicros, replicaId, sequence, what));
     }
 }

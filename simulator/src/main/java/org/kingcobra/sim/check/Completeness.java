@@ -59,70 +59,70 @@ final class Completeness implements Check {
         this.seats = Stream.generate(Ears::new).limit(facts.replicas()).collect(Collectors.toList());
     }
 
-    private Ears ears(int seat) {
-        return seats.get(seat);
+    private Ears ears(int replicaId) {
+        return seats.get(replicaId);
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
         Ears ears = new Ears();
         ears.stable =
                 incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
         ears.executed = ears.stable;
-        seats.set(seat, ears);
+        seats.set(replicaId, ears);
     }
 
     @Override
-    public void crashed(long atMicros, int seat) {
-        seats.set(seat, new Ears());
+    public void crashed(long atMicros, int replicaId) {
+        seats.set(replicaId, new Ears());
     }
 
     @Override
     public void executed(Executed event) {
-        ears(event.seat()).executed = event.sequence();
+        ears(event.replicaId()).executed = event.sequence();
     }
 
     @Override
     public void restored(Restored event) {
-        ears(event.seat()).executed = event.sequence();
+        ears(event.replicaId()).executed = event.sequence();
     }
 
     @Override
-    public void stabilised(long atMicros, int seat, long sequence) {
-        ears(seat).stable = sequence;
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        ears(replicaId).stable = sequence;
     }
 
     @Override
-    public void heard(long atMicros, int seat, Message message) {
+    public void heard(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.VoteMessage cast) {
-            heard(atMicros, seat, cast.vote());
+            heard(atMicros, replicaId, cast.vote());
         } else if (message instanceof Message.Propose propose && isLeaders(propose)) {
-            proposed(atMicros, seat, propose.vote(), propose.batch());
-        } else if (message instanceof Message.ProposeDigests propose && isUsable(seat, propose)) {
-            proposed(atMicros, seat, propose.vote(), Batch.EMPTY);
+            proposed(atMicros, replicaId, propose.vote(), propose.batch());
+        } else if (message instanceof Message.ProposeDigests propose && isUsable(replicaId, propose)) {
+            proposed(atMicros, replicaId, propose.vote(), Batch.EMPTY);
         }
     }
 
     /** Whether it is about the regency that the replica is in: votes before and after that it may forget. */
-    private boolean isOfItsRegency(int seat, Vote vote) {
-        return facts.seats().regency(seat).equals(Optional.of(vote.slot().at(0)));
+    private boolean isOfItsRegency(int replicaId, Vote vote) {
+        return facts.seats().regency(replicaId).equals(Optional.of(vote.slot().at(0)));
     }
 
-    private void heard(long atMicros, int seat, Vote vote) {
-        Ears ears = ears(seat);
+    private void heard(long atMicros, int replicaId, Vote vote) {
+        Ears ears = ears(replicaId);
         long sequence = vote.slot().sequence();
         boolean isVote = vote.kind() == SignedKind.WRITE || vote.kind() == SignedKind.ACCEPT;
         boolean isKept = sequence > ears.stable
                 && sequence
-                        <= Math.max(ears.stable + facts.openMin(), facts.seats().logEnd(seat));
-        if (!isVote || !isKept || !isOfItsRegency(seat, vote)) {
+                        <= Math.max(ears.stable + facts.openMin(), facts.seats().logEnd(replicaId));
+        if (!isVote || !isKept || !isOfItsRegency(replicaId, vote)) {
             return;
         }
         boolean isInWindow = sequence > ears.executed
                 && sequence <= ears.executed + facts.settings().window();
         List<Vote> earlier = ears.earlier(vote);
         if (isInWindow && isContradicted(earlier, vote)) {
-            owes(atMicros, seat, vote, "heard two votes of replica " + vote.replica() + " for one " + vote.kind());
+            owes(atMicros, replicaId, vote, "heard two votes of replica " + vote.replica() + " for one " + vote.kind());
         }
         if (earlier.isEmpty()) {
             earlier.add(vote);
@@ -139,11 +139,11 @@ final class Completeness implements Check {
     }
 
     /** Within the window, and certain to fit into a batch. The batch itself may never arrive. */
-    private boolean isUsable(int seat, Message.ProposeDigests message) {
+    private boolean isUsable(int replicaId, Message.ProposeDigests message) {
         return isLeaders(message.vote(), Batch.digestOf(message.envelopes()))
                 && message.envelopes().size() == 1
                 && message.vote().slot().sequence()
-                        <= ears(seat).executed + facts.settings().window();
+                        <= ears(replicaId).executed + facts.settings().window();
     }
 
     private boolean isLeaders(Vote vote, Digest batch) {
@@ -163,19 +163,23 @@ final class Completeness implements Check {
     }
 
     /** The first of a slot binds its leader, if the replica can use it; those whose signature is wrong bind nobody. */
-    private void proposed(long atMicros, int seat, Vote vote, Batch batch) {
-        Ears ears = ears(seat);
+    private void proposed(long atMicros, int replicaId, Vote vote, Batch batch) {
+        Ears ears = ears(replicaId);
         long sequence = vote.slot().sequence();
-        if (sequence <= ears.executed || !isOfItsRegency(seat, vote)) {
+        if (sequence <= ears.executed || !isOfItsRegency(replicaId, vote)) {
             return;
         }
         List<Vote> earlier = ears.earlier(vote);
         if (isContradicted(earlier, vote)) {
-            owes(atMicros, seat, vote, "heard two proposals of replica " + vote.replica() + " for one slot");
-        } else if (facts.seats().keepsProposal(seat, sequence)) {
+            owes(atMicros, replicaId, vote, "heard two proposals of replica " + vote.replica() + " for one slot");
+        } else if (facts.seats().keepsProposal(replicaId, sequence)) {
             earlier.add(vote);
-            if (facts.seats().judgesProposal(seat, sequence) && isProvedForged(new Message.Propose(vote, batch))) {
-                owes(atMicros, seat, vote, "judged a forged envelope that replica " + vote.replica() + " proposed");
+            if (facts.seats().judgesProposal(replicaId, sequence) && isProvedForged(new Message.Propose(vote, batch))) {
+                owes(
+                        atMicros,
+                        replicaId,
+                        vote,
+                        "judged a forged envelope that replica " + vote.replica() + " proposed");
             }
         }
     }
@@ -186,22 +190,22 @@ final class Completeness implements Check {
                 .anyMatch(facts.proves());
     }
 
-    private void owes(long atMicros, int seat, Vote vote, String why) {
-        ears(seat)
+    private void owes(long atMicros, int replicaId, Vote vote, String why) {
+        ears(replicaId)
                 .owed
                 .computeIfAbsent(
                         vote.replica(),
                         any -> new Violation(
                                 "I11",
                                 atMicros,
-                                seat,
+                                replicaId,
                                 vote.slot().sequence(),
-                                "replica " + seat + " " + why + " and has not reported it"));
+                                "replica " + replicaId + " " + why + " and has not reported it"));
     }
 
     @Override
-    public void reported(long atMicros, int seat, Evidence evidence) {
-        ears(seat).reported.add(evidence.accused());
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
+        ears(replicaId).reported.add(evidence.accused());
     }
 
     @Override

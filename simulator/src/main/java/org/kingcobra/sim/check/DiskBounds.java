@@ -100,19 +100,19 @@ final class DiskBounds implements Check {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
-        seats.get(seat).start(atMicros);
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        seats.get(replicaId).start(atMicros);
     }
 
     @Override
-    public void crashed(long atMicros, int seat) {
-        seats.get(seat).startOver();
+    public void crashed(long atMicros, int replicaId) {
+        seats.get(replicaId).startOver();
     }
 
     @Override
-    public void stabilised(long atMicros, int seat, long sequence) {
-        Seat here = seats.get(seat);
-        SimDisk disk = facts.seats().disk(seat);
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        Seat here = seats.get(replicaId);
+        SimDisk disk = facts.seats().disk(replicaId);
         settle(here, disk);
         here.stable = Math.max(here.stable, sequence);
         here.unsettled.replaceAll(before -> before.overdue(disk));
@@ -133,14 +133,16 @@ final class DiskBounds implements Check {
     }
 
     @Override
-    public void held(long atMicros, int seat, ResourceUsage usage) {
-        Seat here = seats.get(seat);
-        SimDisk disk = facts.seats().disk(seat);
+    public void held(long atMicros, int replicaId, ResourceUsage usage) {
+        Seat here = seats.get(replicaId);
+        SimDisk disk = facts.seats().disk(replicaId);
         settle(here, disk);
-        facts.seats().regency(seat).ifPresent(now -> here.regencies.merge(now.membership(), now.regency(), Math::max));
+        facts.seats()
+                .regency(replicaId)
+                .ifPresent(now -> here.regencies.merge(now.membership(), now.regency(), Math::max));
         DiskUse all = disk.use();
         DiskUse ring = disk.ringUse();
-        expect(atMicros, seat, ring, allowedRing(disk));
+        expect(atMicros, replicaId, ring, allowedRing(disk));
         DiskUse use = new DiskUse(all.bytes() - ring.bytes(), all.files() - ring.files(), all.oldestMicros());
         int enough = here.settled.size() - SETTLED_NEEDED;
         long behind = 0;
@@ -150,13 +152,13 @@ final class DiskBounds implements Check {
             if (here.isBehind(oldest, use.oldestMicros())) {
                 add(
                         atMicros,
-                        seat,
+                        replicaId,
                         use,
                         "one of which is from " + use.oldestMicros() + " us, before the checkpoint at " + behind
                                 + ", after which " + (SETTLED_NEEDED - 1) + " have settled");
             }
         }
-        expect(atMicros, seat, use, allowed(disk, here, behind));
+        expect(atMicros, replicaId, use, allowed(disk, here, behind));
     }
 
     /** One Decided and one Executed a sequence, one Wrote and one Accepted of it in each regency, three of the regency, and what opens a segment. */
@@ -182,17 +184,17 @@ final class DiskBounds implements Check {
         return new DiskUse(files * fileBytes + (long) notes * disk.largestFile("diverged-"), files + notes, 0);
     }
 
-    private void expect(long atMicros, int seat, DiskUse use, DiskUse allowed) {
+    private void expect(long atMicros, int replicaId, DiskUse use, DiskUse allowed) {
         if (use.bytes() > allowed.bytes() || use.files() > allowed.files()) {
-            add(atMicros, seat, use, "of " + allowed.bytes() + " in " + allowed.files());
+            add(atMicros, replicaId, use, "of " + allowed.bytes() + " in " + allowed.files());
         }
     }
 
-    private void add(long atMicros, int seat, DiskUse use, String what) {
+    private void add(long atMicros, int replicaId, DiskUse use, String what) {
         findings.add(new Violation(
                 "I13",
                 atMicros,
-                seat,
+                replicaId,
                 0,
                 "its disk keeps " + use.bytes() + " bytes in " + use.files() + " files, " + what));
     }

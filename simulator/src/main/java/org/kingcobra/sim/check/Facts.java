@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.internal.order.Evidence;
@@ -36,8 +36,8 @@ import org.kingcobra.sim.kernel.SimDisk;
 public record Facts(
         int replicas,
         OrderSettings settings,
-        HostRules rules,
-        SeatView seats,
+        ExecutionLimits rules,
+        ReplicaView seats,
         Function<ByteString, Optional<Envelope>> signedByReplicas,
         BiPredicate<Integer, SignedReply> isSaidBy,
         Predicate<Evidence> proves,
@@ -49,18 +49,18 @@ public record Facts(
     public static final VoteRing.Capacity RING = new VoteRing.Capacity(4, 1 << 17, 1 << 13);
 
     /** Whether all is expected of it: it neither misbehaves nor has forgotten what it may have voted. */
-    public boolean isCorrect(int seat) {
-        return !seats.isFaulty(seat);
+    public boolean isCorrect(int replicaId) {
+        return !seats.isFaulty(replicaId);
     }
 
     /** Whether it runs the library's own code, whatever it has forgotten: what needs no memory is expected of it. */
-    public boolean isHonest(int seat) {
-        return !seats.isByzantine(seat);
+    public boolean isHonest(int replicaId) {
+        return !seats.isByzantine(replicaId);
     }
 
     /** Whether it is held to what it has said: it runs the library's own code, and knows what its disk has forgotten. */
-    public boolean isAccountable(int seat) {
-        return seats.isAccountable(seat);
+    public boolean isAccountable(int replicaId) {
+        return seats.isAccountable(replicaId);
     }
 
     ConfigurationChain chain() {
@@ -73,8 +73,9 @@ public record Facts(
 
     int leader(Slot slot) {
         List<Integer> skipped = seats.skipped(slot.membership());
-        List<Integer> eligible =
-                voters(slot).stream().filter(seat -> !skipped.contains(seat)).toList();
+        List<Integer> eligible = voters(slot).stream()
+                .filter(replicaId -> !skipped.contains(replicaId))
+                .toList();
         return eligible.get(Math.floorMod(slot.regency(), eligible.size()));
     }
 
@@ -112,35 +113,35 @@ public record Facts(
     }
 
     /** What can be seen of a group's seats at the moment. */
-    public interface SeatView {
+    public interface ReplicaView {
         /** Whether it counts against f: it misbehaves, or has forgotten what it may have voted. */
-        boolean isFaulty(int seat);
+        boolean isFaulty(int replicaId);
 
         /** Whether it misbehaves, or will. */
-        boolean isByzantine(int seat);
+        boolean isByzantine(int replicaId);
 
         /** Whether it neither misbehaves nor has been deceived by its disk about what it has said before. */
-        boolean isAccountable(int seat);
+        boolean isAccountable(int replicaId);
 
         /** The regency that it is in, as slot 0 of it; none while it is down or takes no part. */
-        Optional<Slot> regency(int seat);
+        Optional<Slot> regency(int replicaId);
 
         /** Whether it would keep a proposal for a sequence by the leader of its regency, having none. */
-        boolean keepsProposal(int seat, long sequence);
+        boolean keepsProposal(int replicaId, long sequence);
 
         /** Whether it would judge it at once, too. */
-        boolean judgesProposal(int seat, long sequence);
+        boolean judgesProposal(int replicaId, long sequence);
 
         /** The last sequence of its log, which deferred checkpoints extend; 0 if that cannot be seen. */
-        default long logEnd(int seat) {
+        default long logEnd(int replicaId) {
             return 0;
         }
 
         /** What its own clock shows. */
-        long clockMicros(int seat);
+        long clockMicros(int replicaId);
 
         /** Whether nothing of an envelope is left to be executed there. */
-        boolean isSpent(int seat, ByteString envelope);
+        boolean isSpent(int replicaId, ByteString envelope);
 
         /** The number of the newest configuration that a client's node knows. */
         default long configurationOf(int client) {
@@ -153,11 +154,11 @@ public record Facts(
         }
 
         /** The present contents of its files; empty unless its votes wait for them. */
-        default Optional<Recovered> log(int seat) {
+        default Optional<Recovered> log(int replicaId) {
             return Optional.empty();
         }
 
         /** Its disk. */
-        SimDisk disk(int seat);
+        SimDisk disk(int replicaId);
     }
 }

@@ -26,24 +26,24 @@ public final class FullTerms implements Check {
     }
 
     @Override
-    public void said(long atMicros, int seat, Message message) {
+    public void said(long atMicros, int replicaId, Message message) {
         if (atMicros < calm.untilMicros()
                 && message instanceof Message.Sync sync
                 && sync.slot().regency() > regency) {
-            judge(atMicros, seat, sync.slot());
+            judge(atMicros, replicaId, sync.slot());
             regency = sync.slot().regency();
             sinceMicros = atMicros;
         }
     }
 
-    private void judge(long atMicros, int seat, Slot next) {
+    private void judge(long atMicros, int replicaId, Slot next) {
         long termsMicros = (next.regency() - regency) * facts.settings().termMicros();
         if (atMicros - sinceMicros < termsMicros
                 && calm.hasTimeFor(batchStepsMax, facts.settings(), facts.replicas())) {
             findings.add(new Violation(
                     "I25",
                     atMicros,
-                    seat,
+                    replicaId,
                     0,
                     "regency " + next.regency() + " starts " + (atMicros - sinceMicros) + " us after regency " + regency
                             + ", and a term is " + facts.settings().termMicros() + " us"));

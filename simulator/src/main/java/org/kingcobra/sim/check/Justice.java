@@ -39,9 +39,9 @@ final class Justice implements Check {
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
-        if (!facts.isAccountable(seat)) {
-            deceived.add(seat);
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        if (!facts.isAccountable(replicaId)) {
+            deceived.add(replicaId);
         }
     }
 
@@ -52,27 +52,27 @@ final class Justice implements Check {
         }
     }
 
-    private boolean isBlameless(int seat) {
-        return facts.isAccountable(seat) && !deceived.contains(seat);
+    private boolean isBlameless(int replicaId) {
+        return facts.isAccountable(replicaId) && !deceived.contains(replicaId);
     }
 
     /** The leaders of honest replicas must follow the membership's list of skipped voters. */
     @Override
-    public void said(long atMicros, int seat, Message message) {
+    public void said(long atMicros, int replicaId, Message message) {
         Optional<Vote> proposal = message instanceof Message.Propose whole
                 ? Optional.of(whole.vote())
                 : message instanceof Message.ProposeDigests digests ? Optional.of(digests.vote()) : Optional.empty();
-        proposal.filter(vote -> vote.replica() == seat && facts.isHonest(seat))
+        proposal.filter(vote -> vote.replica() == replicaId && facts.isHonest(replicaId))
                 .map(Vote::slot)
-                .filter(slot -> !facts.seats().skipped(slot.membership()).isEmpty() && facts.leader(slot) != seat)
+                .filter(slot -> !facts.seats().skipped(slot.membership()).isEmpty() && facts.leader(slot) != replicaId)
                 .ifPresent(slot -> found.putIfAbsent(
                         "turn",
                         new Violation(
                                 "I24",
                                 atMicros,
-                                seat,
+                                replicaId,
                                 slot.sequence(),
-                                "replica " + seat + " leads out of turn while a voter is skipped")));
+                                "replica " + replicaId + " leads out of turn while a voter is skipped")));
     }
 
     /** I1 compares the replicas' states, so each batch is checked at the first replica that executes it. */
@@ -99,7 +99,8 @@ final class Justice implements Check {
         if (skipped.size() > Facts.faultyMax(newest.voters())) {
             add(event, "more than f voters are skipped", skipped);
         } else if (!skipped.stream()
-                .allMatch(seat -> newest.key(seat).filter(convicted::contains).isPresent())) {
+                .allMatch(replicaId ->
+                        newest.key(replicaId).filter(convicted::contains).isPresent())) {
             add(event, "a voter is skipped without a conviction", skipped);
         }
         checkTakeOvers(event, convicted);
@@ -109,17 +110,17 @@ final class Justice implements Check {
     private void checkTakeOvers(Executed event, List<ClientId> convicted) {
         Configuration first = event.host().configurations().numbered(0).orElseThrow();
         Configuration newest = event.host().configurations().newest();
-        if (first.seats().size() == first.voters().size()) {
+        if (first.members().size() == first.voters().size()) {
             return;
         }
-        List<Integer> gone = first.seats().keySet().stream()
-                .filter(seat -> newest.holder(seat).isEmpty())
+        List<Integer> gone = first.members().keySet().stream()
+                .filter(replicaId -> newest.holder(replicaId).isEmpty())
                 .toList();
         if (gone.size() > Facts.faultyMax(first.voters())
                 || newest.voters().size() != first.voters().size()) {
             add(event, "standbys have not replaced at most f voters, one each", newest);
         } else if (!gone.stream()
-                .allMatch(seat -> convicted.contains(first.key(seat).orElseThrow()))) {
+                .allMatch(replicaId -> convicted.contains(first.key(replicaId).orElseThrow()))) {
             add(event, "a voter is replaced without a conviction", gone);
         }
     }
@@ -127,8 +128,8 @@ final class Justice implements Check {
     private void add(Executed event, String rule, Object details) {
         found.computeIfAbsent(
                 rule,
-                unused ->
-                        new Violation("I24", event.atMicros(), event.seat(), event.sequence(), rule + ": " + details));
+                unused -> new Violation(
+                        "I24", event.atMicros(), event.replicaId(), event.sequence(), rule + ": " + details));
     }
 
     /** A service that is not deterministic convicts honest replicas, and I1 reports that cause. */

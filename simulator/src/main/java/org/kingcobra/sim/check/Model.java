@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -54,7 +54,7 @@ public interface Model {
         try {
             Reply reply = machine.apply(command);
             boolean fits = reply.result().size() <= Limits.RESULT_BYTES_MAX;
-            return fits ? reply : new Reply(reply.effective(), HostStatus.RESULT_TOO_LARGE.code(), ByteString.EMPTY);
+            return fits ? reply : new Reply(reply.effective(), CoreStatus.RESULT_TOO_LARGE.code(), ByteString.EMPTY);
         } catch (Throwable bugInTheService) {
             Invariants.stopUnlessCommon(bugInTheService);
             thrown.accept(command.operation(), bugInTheService);

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.byzantine.Votes;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /**
  * I15: what an honest replica signs keeps what it has promised before, in whatever run of its incarnation; the argument for safety
@@ -30,12 +30,12 @@ final class Promises implements Check {
     private static final Set<SignedKind> BINDING = Sets.immutableEnumSet(
             SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT, SignedKind.STOP, SignedKind.SYNC);
 
-    private record Ballot(int seat, SignedKind kind, Slot slot) {}
+    private record Ballot(int replicaId, SignedKind kind, Slot slot) {}
 
     /** @param run how often the replica had started */
     private record Cast(Digest value, Digest incarnation, long run) {}
 
-    private record Term(int seat, long membership) {}
+    private record Term(int replicaId, long membership) {}
 
     private record Vouched(long sequence, Digest incarnation) {
         Vouched orLater(Vouched other) {
@@ -75,26 +75,26 @@ final class Promises implements Check {
     }
 
     @Override
-    public void said(long atMicros, int seat, Message message) {
+    public void said(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.Checkpoint checkpoint
-                && checkpoint.vote().replica() == seat) {
+                && checkpoint.vote().replica() == replicaId) {
             long sequence = checkpoint.vote().slot().sequence();
-            vouched.merge(seat, new Vouched(sequence, incarnation(seat)), Vouched::orLater);
+            vouched.merge(replicaId, new Vouched(sequence, incarnation(replicaId)), Vouched::orLater);
         }
         if (message instanceof Message.Decided decided
                 && facts.settings().shortcuts().trustsLinks()) {
-            shows(atMicros, seat, decided.certificate());
+            shows(atMicros, replicaId, decided.certificate());
         }
         Votes.in(message)
-                .filter(vote -> vote.replica() == seat && BINDING.contains(vote.kind()))
+                .filter(vote -> vote.replica() == replicaId && BINDING.contains(vote.kind()))
                 .ifPresent(vote -> signed(atMicros, vote));
     }
 
     /** A replica that skips signature checks must still be able to prove each decision. */
-    private void shows(long atMicros, int seat, Certificate decision) {
+    private void shows(long atMicros, int replicaId, Certificate decision) {
         Membership signers = facts.first().get().numbered(decision.slot().membership());
         if (shown.add(decision) && !decision.isValid(signers, SignedKind.ACCEPT)) {
-            violate(atMicros, seat, "it has decided " + decision.slot() + " without Q valid signatures");
+            violate(atMicros, replicaId, "it has decided " + decision.slot() + " without Q valid signatures");
         }
     }
 
@@ -116,8 +116,8 @@ final class Promises implements Check {
         return Optional.ofNullable(ballots.putIfAbsent(ballot(vote), new Cast(vote.digest(), incarnation, run(vote))));
     }
 
-    private Digest incarnation(int seat) {
-        return incarnations.getOrDefault(seat, Digest.ZERO);
+    private Digest incarnation(int replicaId) {
+        return incarnations.getOrDefault(replicaId, Digest.ZERO);
     }
 
     private long run(Vote vote) {
@@ -155,7 +155,7 @@ final class Promises implements Check {
         }
     }
 
-    private void judge(long atMicros, Vote vote, SeatSet byzantine) {
+    private void judge(long atMicros, Vote vote, ReplicaSet byzantine) {
         int quorum = facts.quorum(vote.slot());
         if (vote.kind() == SignedKind.ACCEPT && supporters(vote, byzantine) < quorum) {
             breaks(atMicros, vote, run(vote), "knows of fewer than a quorum who wrote that");
@@ -170,42 +170,42 @@ final class Promises implements Check {
     }
 
     /** It may know of its own WRITE and of those of faulty replicas when nobody else does. */
-    private int supporters(Vote accept, SeatSet byzantine) {
+    private int supporters(Vote accept, ReplicaSet byzantine) {
         return counts.writers(accept).with(accept.replica()).or(byzantine).size();
     }
 
-    private SeatSet byzantine(Slot slot) {
-        SeatSet byzantine = SeatSet.NONE;
-        for (int seat : facts.voters(slot)) {
-            byzantine = facts.isCorrect(seat) ? byzantine : byzantine.with(seat);
+    private ReplicaSet byzantine(Slot slot) {
+        ReplicaSet byzantine = ReplicaSet.NONE;
+        for (int replicaId : facts.voters(slot)) {
+            byzantine = facts.isCorrect(replicaId) ? byzantine : byzantine.with(replicaId);
         }
         return byzantine;
     }
 
     /** What it has said is among what it finds; what it finds it may have signed without having said so. */
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
-        Recalled recalled = new Recalled(seat);
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
+        Recalled recalled = new Recalled(replicaId);
         incarnation.records().forEach(entry -> entry.match(recalled));
         long stable =
                 incarnation.stable().map(checkpoint -> checkpoint.sequence()).orElse(0L);
         long membership = incarnation.roster().membership();
-        if (facts.isCorrect(seat) && !incarnation(seat).equals(incarnation.nonce())) {
-            violate(atMicros, seat, "it takes itself for amnesiac, and its disk has kept everything");
+        if (facts.isCorrect(replicaId) && !incarnation(replicaId).equals(incarnation.nonce())) {
+            violate(atMicros, replicaId, "it takes itself for amnesiac, and its disk has kept everything");
         }
-        incarnations.put(seat, incarnation.nonce());
-        runs.merge(seat, 1L, Long::sum);
+        incarnations.put(replicaId, incarnation.nonce());
+        runs.merge(replicaId, 1L, Long::sum);
         expectLogged(atMicros, recalled, membership, stable);
         long known = recalled.decidedSince(stable);
-        Optional.ofNullable(vouched.get(seat))
+        Optional.ofNullable(vouched.get(replicaId))
                 .filter(made -> made.incarnation().equals(incarnation.nonce()) && made.sequence() > known)
                 .ifPresent(made -> violate(
                         atMicros,
-                        seat,
+                        replicaId,
                         "it has signed the checkpoint at " + made.sequence() + " and knows what was decided up to "
                                 + known + " alone"));
-        found.keySet().removeIf(ballot -> ballot.seat() == seat);
-        if (!facts.seats().disk(seat).hasFoundAllSynced()) {
+        found.keySet().removeIf(ballot -> ballot.replicaId() == replicaId);
+        if (!facts.seats().disk(replicaId).hasFoundAllSynced()) {
             recalled.votes.forEach((ballot, vote) -> found.put(ballot, vote.digest()));
         } else {
             recalled.votes.values().stream().filter(vote -> put(vote).isEmpty()).forEach(this::remember);
@@ -218,8 +218,8 @@ final class Promises implements Check {
     public void ended(Ending event) {
         for (Standing standing : event.replicas()) {
             standing.host()
-                    .ifPresent(host -> facts.seats().log(standing.seat()).ifPresent(log -> {
-                        Recalled recalled = new Recalled(standing.seat());
+                    .ifPresent(host -> facts.seats().log(standing.replicaId()).ifPresent(log -> {
+                        Recalled recalled = new Recalled(standing.replicaId());
                         log.records().forEach(entry -> entry.match(recalled));
                         expectLogged(
                                 event.atMicros(),
@@ -232,25 +232,26 @@ final class Promises implements Check {
 
     /** Each WRITE and ACCEPT of this incarnation after a sequence, and its highest STOP, from a membership on. */
     private void expectLogged(long atMicros, Recalled recalled, long membership, long afterSequence) {
-        int seat = recalled.seat;
+        int replicaId = recalled.replicaId;
         ballots.forEach((ballot, cast) -> {
-            boolean isOwn = ballot.seat() == seat && cast.incarnation().equals(incarnation(seat));
+            boolean isOwn =
+                    ballot.replicaId() == replicaId && cast.incarnation().equals(incarnation(replicaId));
             if (isOwn && ballot.slot().membership() >= membership && recalled.lacks(ballot, afterSequence)) {
-                violate(atMicros, seat, "its " + ballot.kind() + " in " + ballot.slot() + " is not in its log");
+                violate(atMicros, replicaId, "its " + ballot.kind() + " in " + ballot.slot() + " is not in its log");
             }
         });
     }
 
     /** A replica's records, as it starts. */
     private static final class Recalled implements LogRecord.Cases<Boolean> {
-        private final int seat;
+        private final int replicaId;
         private final Map<Ballot, Vote> votes = new LinkedHashMap<>();
         private final Map<Term, Long> led = new HashMap<>();
         private final Map<Long, Long> stopped = new HashMap<>(); // never iterated
         private final Set<Long> decided = new HashSet<>(); // never iterated
 
-        Recalled(int seat) {
-            this.seat = seat;
+        Recalled(int replicaId) {
+            this.replicaId = replicaId;
         }
 
         /** A STOP stands for all earlier ones of its membership. */
@@ -286,7 +287,7 @@ final class Promises implements Check {
         @Override
         public Boolean led(LogRecord.Led entry) {
             led.merge(
-                    new Term(seat, entry.regency().membership()),
+                    new Term(replicaId, entry.regency().membership()),
                     entry.regency().regency(),
                     Math::max);
             return true;
@@ -323,9 +324,9 @@ final class Promises implements Check {
 
     /** One whose disk has kept less than it says knows what it said in this run, and what it needs to know of others. */
     private void breaks(long atMicros, Vote vote, long sinceRun, String why) {
-        int seat = vote.replica();
-        if (facts.isAccountable(seat) || (facts.isHonest(seat) && sinceRun == run(vote))) {
-            findings.add(new Violation("I15", atMicros, seat, 0, breach(vote, why)));
+        int replicaId = vote.replica();
+        if (facts.isAccountable(replicaId) || (facts.isHonest(replicaId) && sinceRun == run(vote))) {
+            findings.add(new Violation("I15", atMicros, replicaId, 0, breach(vote, why)));
         }
     }
 
@@ -333,9 +334,9 @@ final class Promises implements Check {
         return "it signs " + vote.kind() + " in " + vote.slot() + " and " + why;
     }
 
-    private void violate(long atMicros, int seat, String what) {
-        if (facts.isAccountable(seat)) {
-            findings.add(new Violation("I15", atMicros, seat, 0, what));
+    private void violate(long atMicros, int replicaId, String what) {
+        if (facts.isAccountable(replicaId)) {
+            findings.add(new Violation("I15", atMicros, replicaId, 0, what));
         }
     }
 
@@ -350,8 +351,8 @@ final class Promises implements Check {
         private static final class Count {
             private final long regency;
             private final Digest digest;
-            private SeatSet writers = SeatSet.NONE;
-            private SeatSet accepters = SeatSet.NONE;
+            private ReplicaSet writers = ReplicaSet.NONE;
+            private ReplicaSet accepters = ReplicaSet.NONE;
 
             Count(long regency, Digest digest) {
                 this.regency = regency;
@@ -386,7 +387,7 @@ final class Promises implements Check {
         }
 
         /** Who wrote what the vote is for, in its regency. */
-        SeatSet writers(Vote vote) {
+        ReplicaSet writers(Vote vote) {
             return count(vote).writers;
         }
 
@@ -394,7 +395,7 @@ final class Promises implements Check {
          * A regency in which a value may have been decided, with faulty replicas' ACCEPTs, although a correct replica has written another one
          * in a later regency.
          */
-        Optional<Long> overruled(Slot slot, SeatSet byzantine, int quorum) {
+        Optional<Long> overruled(Slot slot, ReplicaSet byzantine, int quorum) {
             List<Count> here = counts.getOrDefault(Place.of(slot), List.of());
             if (here.size() > 1) {
                 for (Count decided : here) {
@@ -406,7 +407,7 @@ final class Promises implements Check {
             return Optional.empty();
         }
 
-        private static boolean isOverruled(Count decided, List<Count> here, SeatSet byzantine) {
+        private static boolean isOverruled(Count decided, List<Count> here, ReplicaSet byzantine) {
             return here.stream()
                     .anyMatch(other -> other.regency > decided.regency
                             && !other.digest.equals(decided.digest)

@@ -77,19 +77,21 @@ final class Punctuality implements Check {
         this.seats = Stream.generate(Waiting::new).limit(facts.replicas()).collect(Collectors.toList());
     }
 
-    private long now(int seat) {
-        return facts.seats().clockMicros(seat);
+    private long now(int replicaId) {
+        return facts.seats().clockMicros(replicaId);
     }
 
     /** A quarter of the timeout is for the disk, which is between a vote and its message. */
-    private boolean isLong(int seat, long since) {
-        return since != Long.MAX_VALUE && now(seat) - since >= facts.settings().leaderTimeoutMicros() * 3 / 4;
+    private boolean isLong(int replicaId, long since) {
+        return since != Long.MAX_VALUE
+                && now(replicaId) - since >= facts.settings().leaderTimeoutMicros() * 3 / 4;
     }
 
     @Override
-    public void arrived(int seat, ByteString envelope) {
-        if (!seats.get(seat).envelopes.containsKey(envelope) && !facts.seats().isSpent(seat, envelope)) {
-            seats.get(seat).envelopes.putIfAbsent(envelope, now(seat));
+    public void arrived(int replicaId, ByteString envelope) {
+        if (!seats.get(replicaId).envelopes.containsKey(envelope)
+                && !facts.seats().isSpent(replicaId, envelope)) {
+            seats.get(replicaId).envelopes.putIfAbsent(envelope, now(replicaId));
         }
     }
 
@@ -97,14 +99,14 @@ final class Punctuality implements Check {
     @Override
     public void judged(Judged event) {
         if (event.verdict() == Verdict.VALID) {
-            seats.get(event.seat()).voted.putIfAbsent(event.sequence(), now(event.seat()));
+            seats.get(event.replicaId()).voted.putIfAbsent(event.sequence(), now(event.replicaId()));
         }
     }
 
     @Override
-    public void began(long atMicros, int seat, Incarnation incarnation) {
+    public void began(long atMicros, int replicaId, Incarnation incarnation) {
         Waiting waiting = new Waiting();
-        long now = now(seat);
+        long now = now(replicaId);
         waiting.startSince = now;
         waiting.runSince = now;
         for (LogRecord entry : incarnation.records()) {
@@ -113,18 +115,18 @@ final class Punctuality implements Check {
             } else if (entry instanceof LogRecord.Accepted accepted) {
                 waiting.voted.put(accepted.accept().slot().sequence(), now);
             } else if (entry instanceof LogRecord.Stopped stopped) {
-                asked.merge(seat, stopped.stop().slot(), Punctuality::later); // which nobody may have heard yet
+                asked.merge(replicaId, stopped.stop().slot(), Punctuality::later); // which nobody may have heard yet
             }
         }
-        seats.set(seat, waiting);
+        seats.set(replicaId, waiting);
     }
 
     @Override
     public void executed(Executed event) {
-        settle(event.seat(), event.sequence());
-        long now = now(event.seat());
+        settle(event.replicaId(), event.sequence());
+        long now = now(event.replicaId());
         boolean isToChange = event.host().newestMembership().firstSequence() > event.sequence() + 1;
-        Waiting waiting = seats.get(event.seat());
+        Waiting waiting = seats.get(event.replicaId());
         waiting.changeSince = isToChange ? Math.min(waiting.changeSince, now) : Long.MAX_VALUE;
         long interval = facts.settings().checkpointInterval();
         if (event.sequence() / interval * interval < event.host().membership().configuredAt()) {
@@ -134,35 +136,35 @@ final class Punctuality implements Check {
             filling.add(event.sequence());
         }
         MembershipChange newest = event.host().newestMembership();
-        for (int seat = 0; seat < newest.nonces().size(); seat++) {
-            if (newest.nonces().get(seat).equals(Roster.VACANT.bytes())) {
-                vacant.put(newest.id(), seat);
-                vacant.put(event.host().membership().id(), seat);
+        for (int replicaId = 0; replicaId < newest.nonces().size(); replicaId++) {
+            if (newest.nonces().get(replicaId).equals(Roster.VACANT.bytes())) {
+                vacant.put(newest.id(), replicaId);
+                vacant.put(event.host().membership().id(), replicaId);
             }
         }
     }
 
     @Override
     public void restored(Restored event) {
-        settle(event.seat(), event.sequence());
+        settle(event.replicaId(), event.sequence());
         if (filling.contains(event.sequence())) {
-            seats.get(event.seat()).changeSince = now(event.seat());
+            seats.get(event.replicaId()).changeSince = now(event.replicaId());
         }
     }
 
     /** Forgets what is done. That it came late may be said after it came. */
-    private void settle(int seat, long executed) {
-        Waiting waiting = seats.get(seat);
-        if (hasWaitedLong(seat)) {
-            waiting.lateAt = now(seat);
+    private void settle(int replicaId, long executed) {
+        Waiting waiting = seats.get(replicaId);
+        if (hasWaitedLong(replicaId)) {
+            waiting.lateAt = now(replicaId);
         }
         waiting.executed = executed;
         waiting.voted.headMap(executed, true).clear();
-        waiting.envelopes.keySet().removeIf(envelope -> facts.seats().isSpent(seat, envelope));
+        waiting.envelopes.keySet().removeIf(envelope -> facts.seats().isSpent(replicaId, envelope));
     }
 
-    private boolean hasWaitedLong(int seat) {
-        Waiting waiting = seats.get(seat);
+    private boolean hasWaitedLong(int replicaId) {
+        Waiting waiting = seats.get(replicaId);
         long oldest = Math.min(waiting.changeSince, waiting.startSince);
         for (long since : waiting.voted.values()) {
             oldest = Math.min(oldest, since);
@@ -170,65 +172,65 @@ final class Punctuality implements Check {
         for (long since : waiting.envelopes.values()) {
             oldest = Math.min(oldest, since);
         }
-        return isLong(seat, oldest);
+        return isLong(replicaId, oldest);
     }
 
     @Override
-    public void said(long atMicros, int seat, Message message) {
+    public void said(long atMicros, int replicaId, Message message) {
         if (message instanceof Message.Propose propose) {
-            votes(seat, propose.vote());
+            votes(replicaId, propose.vote());
         } else if (message instanceof Message.ProposeDigests propose) {
-            votes(seat, propose.vote());
+            votes(replicaId, propose.vote());
         } else if (message instanceof Message.VoteMessage cast) {
-            votes(seat, cast.vote());
-        } else if (message instanceof Message.Stop stop && stop.vote().replica() == seat) {
-            stops(atMicros, seat, stop.vote().slot());
+            votes(replicaId, cast.vote());
+        } else if (message instanceof Message.Stop stop && stop.vote().replica() == replicaId) {
+            stops(atMicros, replicaId, stop.vote().slot());
         } else if (message instanceof Message.Ping) {
-            seats.get(seat).pingedAt = now(seat);
+            seats.get(replicaId).pingedAt = now(replicaId);
         } else if (message instanceof Message.Suspect suspect) {
-            suspects(atMicros, seat, new Slot(suspect.membership(), suspect.regency() + 1, 0));
+            suspects(atMicros, replicaId, new Slot(suspect.membership(), suspect.regency() + 1, 0));
         }
     }
 
     @Override
-    public void unlinked(int seat, int peer) {
-        seats.get(seat).unlinked.add(peer);
+    public void unlinked(int replicaId, int peer) {
+        seats.get(replicaId).unlinked.add(peer);
     }
 
-    private void suspects(long atMicros, int seat, Slot wanted) {
-        boolean isRepeated = isAtLeast(suspected.get(seat), wanted);
-        Waiting waiting = seats.get(seat);
+    private void suspects(long atMicros, int replicaId, Slot wanted) {
+        boolean isRepeated = isAtLeast(suspected.get(replicaId), wanted);
+        Waiting waiting = seats.get(replicaId);
         boolean mayBeCarried = wanted.membership() > waiting.suspectedIn;
         waiting.suspectedIn = Math.max(waiting.suspectedIn, wanted.membership());
-        suspected.merge(seat, wanted, Punctuality::later);
-        if (isRepeated || mayBeCarried || !facts.isCorrect(seat) || mayTermBeOver(seat, wanted)) {
+        suspected.merge(replicaId, wanted, Punctuality::later);
+        if (isRepeated || mayBeCarried || !facts.isCorrect(replicaId) || mayTermBeOver(replicaId, wanted)) {
             return;
         }
         boolean hasHint = waiting.unlinked.contains(leaderBefore(wanted))
-                || now(seat) - waiting.pingedAt < facts.settings().leaderTimeoutMicros();
-        if (!hasHint && !wasLate(seat) && otherSuspicions(seat, wanted) <= facts.faultyMax(wanted)) {
+                || now(replicaId) - waiting.pingedAt < facts.settings().leaderTimeoutMicros();
+        if (!hasHint && !wasLate(replicaId) && otherSuspicions(replicaId, wanted) <= facts.faultyMax(wanted)) {
             findings.add(new Violation(
                     "I19",
                     atMicros,
-                    seat,
+                    replicaId,
                     0,
-                    "replica " + seat + " suspects the leader before " + wanted + " without a reason"));
+                    "replica " + replicaId + " suspects the leader before " + wanted + " without a reason"));
         }
     }
 
     /** The first term of a later membership may have begun in an earlier one. */
-    private boolean mayTermBeOver(int seat, Slot wanted) {
+    private boolean mayTermBeOver(int replicaId, Slot wanted) {
         long[] askedMicros = firstAskedMicros.get(new Slot(wanted.membership(), wanted.regency() - 1, 0));
         boolean isFirstTerm = askedMicros == null
                 || (wanted.membership() > 0
                         && !firstAskedMicros.containsKey(new Slot(wanted.membership(), wanted.regency() - 2, 0)));
-        long beganMicros = askedMicros == null || isFirstTerm ? seats.get(seat).runSince : askedMicros[seat];
-        return now(seat) - beganMicros >= facts.settings().termMicros();
+        long beganMicros = askedMicros == null || isFirstTerm ? seats.get(replicaId).runSince : askedMicros[replicaId];
+        return now(replicaId) - beganMicros >= facts.settings().termMicros();
     }
 
-    private long otherSuspicions(int seat, Slot wanted) {
+    private long otherSuspicions(int replicaId, Slot wanted) {
         return facts.voters(wanted).stream()
-                .filter(other -> other != seat)
+                .filter(other -> other != replicaId)
                 .filter(other ->
                         isAtLeast(suspected.get(other), wanted) || hasAsked(other, wanted) || !facts.isCorrect(other))
                 .count();
@@ -238,43 +240,45 @@ final class Punctuality implements Check {
         return facts.leader(new Slot(wanted.membership(), wanted.regency() - 1, 0));
     }
 
-    private boolean wasLate(int seat) {
-        return hasWaitedLong(seat)
-                || now(seat) - seats.get(seat).lateAt < facts.settings().leaderTimeoutMicros()
-                || facts.seats().disk(seat).refusals() > 0 // what it says now it may have decided long ago
-                || facts.seats().disk(seat).failures() > 0;
+    private boolean wasLate(int replicaId) {
+        return hasWaitedLong(replicaId)
+                || now(replicaId) - seats.get(replicaId).lateAt
+                        < facts.settings().leaderTimeoutMicros()
+                || facts.seats().disk(replicaId).refusals() > 0 // what it says now it may have decided long ago
+                || facts.seats().disk(replicaId).failures() > 0;
     }
 
-    private void votes(int seat, Vote vote) {
-        Waiting waiting = seats.get(seat);
+    private void votes(int replicaId, Vote vote) {
+        Waiting waiting = seats.get(replicaId);
         long sequence = vote.slot().sequence();
-        if (vote.replica() != seat || sequence <= waiting.executed || waiting.voted.containsKey(sequence)) {
+        if (vote.replica() != replicaId || sequence <= waiting.executed || waiting.voted.containsKey(sequence)) {
             return; // said again, perhaps
         }
-        waiting.voted.put(sequence, Math.min(waiting.startSince, now(seat)));
-        Slot wanted = asked.get(seat);
+        waiting.voted.put(sequence, Math.min(waiting.startSince, now(replicaId)));
+        Slot wanted = asked.get(replicaId);
         if (wanted == null || vote.slot().at(0).equals(wanted)) {
             waiting.startSince = Long.MAX_VALUE; // the regency has started
         }
     }
 
-    private void stops(long atMicros, int seat, Slot wanted) {
-        if (facts.isHonest(seat)) {
+    private void stops(long atMicros, int replicaId, Slot wanted) {
+        if (facts.isHonest(replicaId)) {
             firstAskedMicros.computeIfAbsent(
                     wanted,
                     unused -> IntStream.range(0, seats.size())
                             .mapToLong(this::now)
                             .toArray());
         }
-        Slot before = asked.get(seat);
-        asked.merge(seat, wanted, Punctuality::later);
-        if ((before != null && later(before, wanted).equals(before)) || !facts.isCorrect(seat)) {
+        Slot before = asked.get(replicaId);
+        asked.merge(replicaId, wanted, Punctuality::later);
+        if ((before != null && later(before, wanted).equals(before)) || !facts.isCorrect(replicaId)) {
             return; // said again
         }
         int leader = leaderBefore(wanted);
-        boolean isOwnAccord =
-                leader != seat && !hasAsked(leader, wanted) && others(seat, wanted) <= facts.faultyMax(wanted);
-        boolean hasReason = otherSuspicions(seat, wanted) + 1 >= facts.quorum(wanted);
+        boolean isOwnAccord = leader != replicaId
+                && !hasAsked(leader, wanted)
+                && others(replicaId, wanted) <= facts.faultyMax(wanted);
+        boolean hasReason = otherSuspicions(replicaId, wanted) + 1 >= facts.quorum(wanted);
         if (isOwnAccord
                 && facts.isCorrect(leader)
                 && !vacant.containsEntry(wanted.membership(), leader)
@@ -282,12 +286,12 @@ final class Punctuality implements Check {
             findings.add(new Violation(
                     "I19",
                     atMicros,
-                    seat,
+                    replicaId,
                     0,
-                    "replica " + seat + " leaves replica " + leader + " in " + wanted
+                    "replica " + replicaId + " leaves replica " + leader + " in " + wanted
                             + " without a quorum of suspicions"));
         }
-        seats.get(seat).startSince = now(seat);
+        seats.get(replicaId).startSince = now(replicaId);
     }
 
     private static Slot later(Slot first, Slot second) {
@@ -296,8 +300,8 @@ final class Punctuality implements Check {
         return isFirst ? first : second;
     }
 
-    private boolean hasAsked(int seat, Slot wanted) {
-        return isAtLeast(asked.get(seat), wanted);
+    private boolean hasAsked(int replicaId, Slot wanted) {
+        return isAtLeast(asked.get(replicaId), wanted);
     }
 
     private static boolean isAtLeast(@Nullable Slot highest, Slot wanted) {
@@ -305,9 +309,9 @@ final class Punctuality implements Check {
     }
 
     /** Faulty replicas may have asked anybody for anything. */
-    private long others(int seat, Slot wanted) {
+    private long others(int replicaId, Slot wanted) {
         return facts.voters(wanted).stream()
-                .filter(other -> other != seat && (hasAsked(other, wanted) || !facts.isCorrect(other)))
+                .filter(other -> other != replicaId && (hasAsked(other, wanted) || !facts.isCorrect(other)))
                 .count();
     }
 }

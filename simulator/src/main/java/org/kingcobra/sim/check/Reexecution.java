@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
@@ -16,8 +16,8 @@ import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -38,7 +38,7 @@ final class Reexecution implements Check, Order {
     /** The mounts, how many clients are remembered, how it must answer, and what need not have been asked for. */
     record Services(
             Set<Integer> tags,
-            HostRules rules,
+            ExecutionLimits rules,
             Model model,
             Function<ByteString, Optional<Envelope>> signedByReplicas,
             AgreedClock clock) {}
@@ -101,7 +101,7 @@ final class Reexecution implements Check, Order {
 
     private void violation(String invariant, Executed event, String what) {
         stopped = true;
-        Violation found = new Violation(invariant, event.atMicros(), event.seat(), event.sequence(), what);
+        Violation found = new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what);
         if (invariant.equals("I6")) {
             suspicion = Optional.of(found);
         } else {
@@ -192,7 +192,7 @@ final class Reexecution implements Check, Order {
             int end = reply.getResultsCount();
             while (services.model().exhaustsBatches()
                     && end > (command == 0 ? 1 : 0)
-                    && reply.getResults(end - 1).equals(result(Reply.refused(HostStatus.AHEAD)))) {
+                    && reply.getResults(end - 1).equals(result(Reply.refused(CoreStatus.AHEAD)))) {
                 end--;
             }
             return end;
@@ -200,7 +200,7 @@ final class Reexecution implements Check, Order {
 
         /** Until another change of the membership has taken effect. */
         private boolean isPutOff(RequestedOperation operation, Reply actual) {
-            return operation.service() == HostCommands.TAG && actual.is(HostStatus.CHANGE_PENDING);
+            return operation.service() == HostCommands.TAG && actual.is(CoreStatus.CHANGE_PENDING);
         }
 
         private Optional<Reply> execute(Envelope envelope, int index, Reply actual) {
@@ -211,7 +211,7 @@ final class Reexecution implements Check, Order {
                 return Optional.empty();
             }
             if (operation.service() != NamedRequest.TAG && !services.tags().contains(operation.service())) {
-                return Optional.of(Reply.refused(HostStatus.UNKNOWN_SERVICE));
+                return Optional.of(Reply.refused(CoreStatus.UNKNOWN_SERVICE));
             }
             Ordered command = new Ordered(
                     event.sequence(),
@@ -248,9 +248,9 @@ final class Reexecution implements Check, Order {
 
         private void compare(EnvelopeReply reply, int index, Reply expected, boolean wasTaken) {
             boolean again = wasTaken
-                    && !expected.is(HostStatus.EXPIRED)
-                    && !expected.is(HostStatus.AHEAD)
-                    && !expected.is(HostStatus.CONFLICT);
+                    && !expected.is(CoreStatus.EXPIRED)
+                    && !expected.is(CoreStatus.AHEAD)
+                    && !expected.is(CoreStatus.CONFLICT);
             if (again) {
                 violation("I3", event, executed(reply, index) + " again, and it came to something else than before");
             } else if (wasTaken) {
@@ -259,8 +259,8 @@ final class Reexecution implements Check, Order {
                 violation(
                         "I6",
                         event,
-                        operation(reply, index) + " is the first to differ: at replica " + event.seat() + " it came to "
-                                + results(reply, index, expected));
+                        operation(reply, index) + " is the first to differ: at replica " + event.replicaId()
+                                + " it came to " + results(reply, index, expected));
             }
         }
 
@@ -271,7 +271,7 @@ final class Reexecution implements Check, Order {
         }
 
         private String executed(EnvelopeReply reply, int index) {
-            return "replica " + event.seat() + " executed " + operation(reply, index);
+            return "replica " + event.replicaId() + " executed " + operation(reply, index);
         }
 
         private String operation(EnvelopeReply reply, int index) {

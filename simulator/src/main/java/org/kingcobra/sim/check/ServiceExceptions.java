@@ -30,7 +30,7 @@ public final class ServiceExceptions implements Check {
             if (!findings.has(ID) && !isExpected.test(failure.thrown())) {
                 String what = failure.service() + " threw " + failure.thrown() + " during " + failure.during();
                 findings.add(new Violation(
-                        ID, event.atMicros(), event.seat(), event.sequence(), what, stack(failure.thrown())));
+                        ID, event.atMicros(), event.replicaId(), event.sequence(), what, stack(failure.thrown())));
             }
         }
     }

@@ -22,7 +22,7 @@ import org.kingcobra.sim.byzantine.Votes;
  * It assumes nothing about the other replicas, so it also holds where more than f are faulty.
  */
 public final class SignedVotes implements Check {
-    private record Voter(int seat, long membership) {}
+    private record Voter(int replicaId, long membership) {}
 
     private record Ballot(SignedKind kind, Slot slot) {}
 
@@ -44,18 +44,18 @@ public final class SignedVotes implements Check {
     }
 
     @Override
-    public void said(long atMicros, int seat, Message message) {
-        if (!isAccountable.test(seat)) {
+    public void said(long atMicros, int replicaId, Message message) {
+        if (!isAccountable.test(replicaId)) {
             return;
         }
         Consumer<String> convict = proof ->
-                findings.accept(new Violation("I10", atMicros, seat, 0, "it is honest, and has signed " + proof));
+                findings.accept(new Violation("I10", atMicros, replicaId, 0, "it is honest, and has signed " + proof));
         if (message instanceof Message.StopData sent) {
-            add(seat, sent.data(), convict);
+            add(replicaId, sent.data(), convict);
         } else if (message instanceof Message.Sync sync) { // A leader's own STOPDATA leaves only within its SYNC.
-            sync.proofs().forEach(data -> add(seat, data, convict));
+            sync.proofs().forEach(data -> add(replicaId, data, convict));
         } else {
-            Votes.in(message).filter(vote -> vote.replica() == seat).ifPresent(vote -> add(vote, convict));
+            Votes.in(message).filter(vote -> vote.replica() == replicaId).ifPresent(vote -> add(vote, convict));
         }
     }
 
@@ -82,8 +82,8 @@ public final class SignedVotes implements Check {
         }
     }
 
-    private void add(int seat, Message.SignedStopData data, Consumer<String> convict) {
-        if (data.vote().replica() != seat) {
+    private void add(int replicaId, Message.SignedStopData data, Consumer<String> convict) {
+        if (data.vote().replica() != replicaId) {
             return;
         }
         Signed before = signedBy(data.vote());

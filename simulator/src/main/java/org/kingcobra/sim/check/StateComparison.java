@@ -17,7 +17,7 @@ import org.kingcobra.bft.state.StateImage;
  * it is for tests of one service, and looks at one batch of a few.
  */
 public final class StateComparison implements Check {
-    private record First(int seat, StateImage state) {}
+    private record First(int replicaId, StateImage state) {}
 
     private final int everySequences;
     private final Violations findings;
@@ -35,15 +35,15 @@ public final class StateComparison implements Check {
             return;
         }
         StateImage state = event.host().snapshot();
-        First first = states.putIfAbsent(event.sequence(), new First(event.seat(), state));
+        First first = states.putIfAbsent(event.sequence(), new First(event.replicaId(), state));
         if (first != null && !first.state().equals(state)) {
             between(first.state(), state)
                     .ifPresent(difference -> findings.add(new Violation(
                             "I1",
                             event.atMicros(),
-                            event.seat(),
+                            event.replicaId(),
                             event.sequence(),
-                            "replica " + first.seat() + " and replica " + event.seat()
+                            "replica " + first.replicaId() + " and replica " + event.replicaId()
                                     + " have different states after equal batches: " + difference)));
         }
     }

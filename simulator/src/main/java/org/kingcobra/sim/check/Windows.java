@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 
@@ -40,7 +40,7 @@ final class Windows {
         }
     }
 
-    private final HostRules rules;
+    private final ExecutionLimits rules;
     private final Predicate<ClientId> keepsPlace;
     /** Silent for longest first. */
     private final LinkedHashMap<ClientInstance, Window> clients = new LinkedHashMap<>();
@@ -50,7 +50,7 @@ final class Windows {
     private long highestForgotten;
     private long takenCount;
 
-    Windows(HostRules rules, Predicate<ClientId> keepsPlace) {
+    Windows(ExecutionLimits rules, Predicate<ClientId> keepsPlace) {
         this.keepsPlace = keepsPlace;
         this.rules = rules;
     }
@@ -105,12 +105,12 @@ final class Windows {
     Optional<Reply> answer(Envelope envelope, int index) {
         long number = envelope.firstOperation() + index;
         if (number < of(envelope).floor) {
-            return Optional.of(Reply.refused(HostStatus.EXPIRED));
+            return Optional.of(Reply.refused(CoreStatus.EXPIRED));
         }
         return taken(envelope.operationId(index))
                 .map(earlier -> earlier.operation().equals(envelope.operations().get(index))
                         ? earlier.reply()
-                        : Reply.refused(HostStatus.CONFLICT));
+                        : Reply.refused(CoreStatus.CONFLICT));
     }
 
     /** Whether no operation of the client with a higher number was executed. */

@@ -34,13 +34,13 @@ public sealed interface Fault {
      * @param atMicros not before
      * @param when what it is doing then, so that others hear half of it
      */
-    record Crash(int seat, long atMicros, Occasion when) implements Fault {
-        public Crash(int seat, long atMicros) {
-            this(seat, atMicros, Occasion.AT_ONCE);
+    record Crash(int replicaId, long atMicros, Occasion when) implements Fault {
+        public Crash(int replicaId, long atMicros) {
+            this(replicaId, atMicros, Occasion.AT_ONCE);
         }
 
         public Crash {
-            checkNode(seat);
+            checkNode(replicaId);
             checkMoment(atMicros);
         }
 
@@ -56,7 +56,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new Crash(seat, other.fromMicros(), when);
+            return new Crash(replicaId, other.fromMicros(), when);
         }
 
         @Override
@@ -66,9 +66,9 @@ public sealed interface Fault {
     }
 
     /** Starts again, if it had crashed, with what it finds on its disk. */
-    record Restart(int seat, long atMicros, DiskOutcome found) implements Fault {
+    record Restart(int replicaId, long atMicros, DiskOutcome found) implements Fault {
         public Restart {
-            checkNode(seat);
+            checkNode(replicaId);
             checkMoment(atMicros);
         }
 
@@ -84,7 +84,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new Restart(seat, other.fromMicros(), found);
+            return new Restart(replicaId, other.fromMicros(), found);
         }
 
         @Override
@@ -94,9 +94,9 @@ public sealed interface Fault {
     }
 
     /** Stands still, and its clock goes on; what is sent to it waits. */
-    record Pause(int seat, TimeSpan during) implements Fault {
+    record Pause(int replicaId, TimeSpan during) implements Fault {
         public Pause {
-            checkNode(seat);
+            checkNode(replicaId);
         }
 
         @Override
@@ -106,7 +106,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new Pause(seat, other);
+            return new Pause(replicaId, other);
         }
 
         @Override
@@ -120,12 +120,12 @@ public sealed interface Fault {
      *
      * @param ratePpm how much too fast, or too slow if below 0, in parts of a million
      */
-    record Skew(int seat, TimeSpan during, int ratePpm, long jumpMicros) implements Fault {
+    record Skew(int replicaId, TimeSpan during, int ratePpm, long jumpMicros) implements Fault {
         /** Half as fast, or half as fast again. */
         public static final int RATE_MAX_PPM = 500_000;
 
         public Skew {
-            checkNode(seat);
+            checkNode(replicaId);
             checkArgument(
                     Math.abs((long) ratePpm) <= RATE_MAX_PPM,
                     "expected a rate within %s ppm, got %s",
@@ -141,7 +141,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new Skew(seat, other, ratePpm, jumpMicros);
+            return new Skew(replicaId, other, ratePpm, jumpMicros);
         }
 
         @Override
@@ -254,9 +254,9 @@ public sealed interface Fault {
     }
 
     /** A running replica's disk fails it. */
-    record DiskFault(int seat, TimeSpan during, DiskFaultKind what) implements Fault {
+    record DiskFault(int replicaId, TimeSpan during, DiskFaultKind what) implements Fault {
         public DiskFault {
-            checkNode(seat);
+            checkNode(replicaId);
         }
 
         @Override
@@ -266,7 +266,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new DiskFault(seat, other, what);
+            return new DiskFault(replicaId, other, what);
         }
 
         @Override
@@ -276,9 +276,9 @@ public sealed interface Fault {
     }
 
     /** Misbehaves. The seat then counts against f for ever: what it signed stays signed. */
-    record Byzantine(int seat, TimeSpan during, Behaviour behaviour) implements Fault {
+    record Byzantine(int replicaId, TimeSpan during, Behaviour behaviour) implements Fault {
         public Byzantine {
-            checkNode(seat);
+            checkNode(replicaId);
         }
 
         @Override
@@ -288,7 +288,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new Byzantine(seat, other, behaviour);
+            return new Byzantine(replicaId, other, behaviour);
         }
 
         @Override
@@ -298,9 +298,9 @@ public sealed interface Fault {
     }
 
     /** Runs twice with one key, each half heard by some of the others (Twins, OPODIS 2021). */
-    record Twins(int seat, TimeSpan during) implements Fault {
+    record Twins(int replicaId, TimeSpan during) implements Fault {
         public Twins {
-            checkNode(seat);
+            checkNode(replicaId);
         }
 
         @Override
@@ -310,7 +310,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new Twins(seat, other);
+            return new Twins(replicaId, other);
         }
 
         @Override

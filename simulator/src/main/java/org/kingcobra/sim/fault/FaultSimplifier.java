@@ -34,14 +34,16 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
 
     @Override
     public List<Fault> crash(Fault.Crash fault) {
-        return fault.when() == Occasion.AT_ONCE ? List.of() : List.of(new Fault.Crash(fault.seat(), fault.atMicros()));
+        return fault.when() == Occasion.AT_ONCE
+                ? List.of()
+                : List.of(new Fault.Crash(fault.replicaId(), fault.atMicros()));
     }
 
     @Override
     public List<Fault> restart(Fault.Restart fault) {
         return fault.found() == DiskOutcome.SYNCED_PREFIX
                 ? List.of()
-                : List.of(new Fault.Restart(fault.seat(), fault.atMicros(), DiskOutcome.SYNCED_PREFIX));
+                : List.of(new Fault.Restart(fault.replicaId(), fault.atMicros(), DiskOutcome.SYNCED_PREFIX));
     }
 
     @Override
@@ -53,8 +55,8 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
     public List<Fault> skew(Fault.Skew fault) {
         List<Fault> milder = new ArrayList<>();
         if (fault.ratePpm() != 0 && fault.jumpMicros() != 0) {
-            milder.add(new Fault.Skew(fault.seat(), fault.during(), 0, fault.jumpMicros()));
-            milder.add(new Fault.Skew(fault.seat(), fault.during(), fault.ratePpm(), 0));
+            milder.add(new Fault.Skew(fault.replicaId(), fault.during(), 0, fault.jumpMicros()));
+            milder.add(new Fault.Skew(fault.replicaId(), fault.during(), fault.ratePpm(), 0));
         }
         return milder;
     }
@@ -140,20 +142,20 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
     public List<Fault> disk(Fault.DiskFault fault) {
         return fault.what() == DiskFaultKind.SLOW
                 ? List.of()
-                : List.of(new Fault.DiskFault(fault.seat(), fault.during(), DiskFaultKind.SLOW));
+                : List.of(new Fault.DiskFault(fault.replicaId(), fault.during(), DiskFaultKind.SLOW));
     }
 
     @Override
     public List<Fault> byzantine(Fault.Byzantine fault) {
         return fault.behaviour() == Behaviour.SILENT
                 ? List.of()
-                : List.of(new Fault.Byzantine(fault.seat(), fault.during(), Behaviour.SILENT));
+                : List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behaviour.SILENT));
     }
 
     /** Who says nothing is milder than who says everything twice. */
     @Override
     public List<Fault> twins(Fault.Twins fault) {
-        return List.of(new Fault.Byzantine(fault.seat(), fault.during(), Behaviour.SILENT));
+        return List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behaviour.SILENT));
     }
 
     @Override

@@ -142,23 +142,23 @@ final class FaultText {
     private static final Cases<String> WRITER = new Cases<>() {
         @Override
         public String crash(Fault.Crash fault) {
-            String moment = fields(fault.seat(), fault.atMicros());
+            String moment = fields(fault.replicaId(), fault.atMicros());
             return fault.when() == Occasion.AT_ONCE ? moment : fields(moment, fault.when());
         }
 
         @Override
         public String restart(Fault.Restart fault) {
-            return fields(fault.seat(), fault.atMicros(), fault.found());
+            return fields(fault.replicaId(), fault.atMicros(), fault.found());
         }
 
         @Override
         public String pause(Fault.Pause fault) {
-            return fields(fault.seat(), fault.during());
+            return fields(fault.replicaId(), fault.during());
         }
 
         @Override
         public String skew(Fault.Skew fault) {
-            return fields(fault.seat(), fault.during(), fault.ratePpm(), fault.jumpMicros());
+            return fields(fault.replicaId(), fault.during(), fault.ratePpm(), fault.jumpMicros());
         }
 
         @Override
@@ -191,17 +191,17 @@ final class FaultText {
 
         @Override
         public String disk(Fault.DiskFault fault) {
-            return fields(fault.seat(), fault.during(), fault.what());
+            return fields(fault.replicaId(), fault.during(), fault.what());
         }
 
         @Override
         public String byzantine(Fault.Byzantine fault) {
-            return fields(fault.seat(), fault.during(), fault.behaviour());
+            return fields(fault.replicaId(), fault.during(), fault.behaviour());
         }
 
         @Override
         public String twins(Fault.Twins fault) {
-            return fields(fault.seat(), fault.during());
+            return fields(fault.replicaId(), fault.during());
         }
 
         @Override

@@ -70,28 +70,28 @@ public final class PlanGenerator {
         boolean areFewer = swarm.f() > 1 && random.below(3) == 0; // then others may forget votes
         int byzantine = areFewer ? 1 + random.below(swarm.f()) : swarm.f();
         for (int i = 0; i < byzantine; i++) {
-            int seat = (first + i * apart) % swarm.replicas();
+            int replicaId = (first + i * apart) % swarm.replicas();
             if (random.below(6) == 0) {
-                faults.add(new Twins(seat, lastingWindow()));
+                faults.add(new Twins(replicaId, lastingWindow()));
                 continue;
             }
             int behaviours = 1 + random.below(3);
             for (int misbehaviour = 0; misbehaviour < behaviours; misbehaviour++) {
-                addMisbehaviour(seat, behaviour(seat));
+                addMisbehaviour(replicaId, behaviour(replicaId));
             }
         }
     }
 
     /** Who divides the others over two values often shows the first one afterwards, whatever has become of it. */
-    private void addMisbehaviour(int seat, Behaviour behaviour) {
+    private void addMisbehaviour(int replicaId, Behaviour behaviour) {
         TimeSpan window = lastingWindow();
-        faults.add(new Byzantine(seat, window, behaviour));
+        faults.add(new Byzantine(replicaId, window, behaviour));
         boolean isFollowedUp = random.below(2) == 0;
         if (DIVIDING.contains(behaviour) && isFollowedUp) {
-            faults.add(new Byzantine(seat, TimeSpan.ever(), Behaviour.FALSE_STOP_DATA));
+            faults.add(new Byzantine(replicaId, TimeSpan.ever(), Behaviour.FALSE_STOP_DATA));
         }
         if (PATIENT.contains(behaviour) && isFollowedUp && swarm.enabled().contains(FaultKind.CRASH)) {
-            addWhatItWaitsFor(seat, behaviour, window.fromMicros());
+            addWhatItWaitsFor(replicaId, behaviour, window.fromMicros());
         }
     }
 
@@ -99,30 +99,30 @@ public final class PlanGenerator {
     private void addWhatItWaitsFor(int faulty, Behaviour behaviour, long at) {
         boolean isLeader = behaviour == Behaviour.HOARDER;
         int distance = isLeader ? 1 : 1 + random.below(swarm.replicas() - 1);
-        int seat = (faulty + distance) % swarm.replicas();
-        faults.add(new Crash(seat, at, isLeader ? Occasion.ACCEPTS : Occasion.WRITES));
-        faults.add(new Restart(seat, at + random.exponential(4 * timeoutMicros()), keepingAll()));
+        int replicaId = (faulty + distance) % swarm.replicas();
+        faults.add(new Crash(replicaId, at, isLeader ? Occasion.ACCEPTS : Occasion.WRITES));
+        faults.add(new Restart(replicaId, at + random.exponential(4 * timeoutMicros()), keepingAll()));
     }
 
     /**
      * The first leader can misbehave for long, and mislead later ones. Only a leader after a change can misreport what
      * it starts from. So they do this more often.
      */
-    private Behaviour behaviour(int seat) {
-        if (seat > 1 || random.below(4) > 0) {
+    private Behaviour behaviour(int replicaId) {
+        if (replicaId > 1 || random.below(4) > 0) {
             return random.pick(Behaviour.class);
         }
-        return seat == 1 ? Behaviour.FALSE_SYNC : random.pick(PATIENT);
+        return replicaId == 1 ? Behaviour.FALSE_SYNC : random.pick(PATIENT);
     }
 
     /** They begin together, and some do something else besides. */
     private void addColluders(int first, int apart) {
         TimeSpan window = lastingWindow();
         for (int i = 0; i < swarm.f(); i++) {
-            int seat = (first + i * apart) % swarm.replicas();
-            faults.add(new Byzantine(seat, window, Behaviour.COLLUSION));
+            int replicaId = (first + i * apart) % swarm.replicas();
+            faults.add(new Byzantine(replicaId, window, Behaviour.COLLUSION));
             if (random.below(2) == 0) {
-                faults.add(new Byzantine(seat, lastingWindow(), random.pick(Behaviour.class)));
+                faults.add(new Byzantine(replicaId, lastingWindow(), random.pick(Behaviour.class)));
             }
         }
     }
@@ -135,8 +135,8 @@ public final class PlanGenerator {
     private void addIncident(FaultKind kind) {
         switch (kind) {
             case CRASH, RESTART -> addCrash();
-            case PAUSE -> faults.add(new Pause(seat(), window()));
-            case SKEW -> faults.add(new Skew(seat(), window(), ratePpm(), random.exponential(timeoutMicros())));
+            case PAUSE -> faults.add(new Pause(replicaId(), window()));
+            case SKEW -> faults.add(new Skew(replicaId(), window(), ratePpm(), random.exponential(timeoutMicros())));
             case PARTITION -> addPartitions();
             case ONE_WAY -> faults.add(new OneWay(window(), someNodes(), someNodes()));
             case LINKS -> faults.add(new Links(window(), burst()));
@@ -175,7 +175,7 @@ public final class PlanGenerator {
     }
 
     /** The first leaders more often than others. */
-    private int seat() {
+    private int replicaId() {
         return random.below(3) == 0 ? random.below(Math.min(2, swarm.replicas())) : random.below(swarm.replicas());
     }
 
@@ -201,28 +201,28 @@ public final class PlanGenerator {
         }
         TimeSpan down = window();
         int crashing = how == 0 ? swarm.replicas() : how == 1 ? 2 : 1;
-        int first = seat();
+        int first = replicaId();
         for (int i = 0; i < crashing; i++) {
-            int seat = (first + i) % swarm.replicas();
+            int replicaId = (first + i) % swarm.replicas();
             Occasion when = crashing > 2 || random.below(2) == 0 ? Occasion.AT_ONCE : random.pick(Occasion.class);
-            faults.add(new Crash(seat, down.fromMicros(), when));
+            faults.add(new Crash(replicaId, down.fromMicros(), when));
             if (random.below(4) > 0) {
                 long up = down.untilMicros() + random.exponential(random.pick(SHORT_MICROS));
-                faults.add(new Restart(seat, up, outcome()));
+                faults.add(new Restart(replicaId, up, outcome()));
             }
         }
     }
 
     /** It starts each time, and crashes over what it then does. */
     private void addCrashLoop() {
-        int seat = seat();
+        int replicaId = replicaId();
         Occasion when = random.pick(Occasion.class);
         long at = moment();
         int crashes = 2 + random.below(3);
         for (int crash = 0; crash < crashes; crash++) {
-            faults.add(new Crash(seat, at, when));
+            faults.add(new Crash(replicaId, at, when));
             at += 1 + random.exponential(random.pick(SHORT_MICROS));
-            faults.add(new Restart(seat, at, keepingAll()));
+            faults.add(new Restart(replicaId, at, keepingAll()));
             at += 1 + random.exponential(random.pick(SHORT_MICROS));
         }
     }
@@ -232,14 +232,14 @@ public final class PlanGenerator {
      * so the regency after that hears of several locks.
      */
     private void addLostLocks() {
-        int first = seat();
+        int first = replicaId();
         int leaders = 1 + random.below(3);
         long at = moment();
         for (int leader = 0; leader < leaders; leader++) {
-            int seat = (first + leader) % swarm.replicas();
+            int replicaId = (first + leader) % swarm.replicas();
             long changed = at + timeoutMicros() + random.exponential(timeoutMicros());
-            faults.add(new Crash(seat, at, Occasion.ACCEPTS));
-            faults.add(new Restart(seat, changed + random.exponential(random.pick(SHORT_MICROS)), keepingAll()));
+            faults.add(new Crash(replicaId, at, Occasion.ACCEPTS));
+            faults.add(new Restart(replicaId, changed + random.exponential(random.pick(SHORT_MICROS)), keepingAll()));
             at = changed;
         }
     }
@@ -249,20 +249,20 @@ public final class PlanGenerator {
      * its disk may lack something.
      */
     private void addDiskFault() {
-        int seat = seat();
+        int replicaId = replicaId();
         TimeSpan window = window();
         DiskFaultKind what = random.pick(DiskFaultKind.class);
         if (swarm.enabled().contains(FaultKind.CRASH) && random.below(2) == 0) {
             what = random.below(2) == 0 ? DiskFaultKind.FULL : what;
             long away = random.exponential((1L << random.below(4)) * timeoutMicros());
-            faults.add(new Crash(seat, Math.max(0, window.fromMicros() - away)));
-            faults.add(new Restart(seat, window.fromMicros(), keepingAll()));
+            faults.add(new Crash(replicaId, Math.max(0, window.fromMicros() - away)));
+            faults.add(new Restart(replicaId, window.fromMicros(), keepingAll()));
             long up = window.untilMicros() + 1 + random.exponential(timeoutMicros());
             Occasion when = random.below(2) == 0 ? Occasion.SIGNS_CHECKPOINT : random.pick(Occasion.class);
-            faults.add(new Crash(seat, window.untilMicros(), when));
-            faults.add(new Restart(seat, up, keepingAll()));
+            faults.add(new Crash(replicaId, window.untilMicros(), when));
+            faults.add(new Restart(replicaId, up, keepingAll()));
         }
-        faults.add(new DiskFault(seat, window, what));
+        faults.add(new DiskFault(replicaId, window, what));
     }
 
     /** Half of the time what a disk should do. */
@@ -319,7 +319,7 @@ public final class PlanGenerator {
                 some.add(node);
             }
         }
-        return some.isEmpty() ? List.of(seat()) : some;
+        return some.isEmpty() ? List.of(replicaId()) : some;
     }
 
     private LinkPolicy burst() {
@@ -332,7 +332,7 @@ public final class PlanGenerator {
     }
 
     private void addClogs() {
-        int from = seat();
+        int from = replicaId();
         TimeSpan window = window();
         if (random.below(2) == 0) {
             faults.add(new Clog(

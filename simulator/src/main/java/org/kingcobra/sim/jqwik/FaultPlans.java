@@ -95,9 +95,9 @@ public final class FaultPlans {
     /** The seat that misbehaves, or -1. */
     private static int faulty(Fault fault) {
         if (fault instanceof Fault.Byzantine byzantine) {
-            return byzantine.seat();
+            return byzantine.replicaId();
         }
-        return fault instanceof Fault.Twins twins ? twins.seat() : -1;
+        return fault instanceof Fault.Twins twins ? twins.replicaId() : -1;
     }
 
     /** Single faults of each kind; they shrink towards the first node, the first moment and the mildest form. */
@@ -183,7 +183,7 @@ public final class FaultPlans {
 
         private List<Integer> others(List<Integer> some) {
             return IntStream.range(0, replicas)
-                    .filter(seat -> !some.contains(seat))
+                    .filter(replicaId -> !some.contains(replicaId))
                     .boxed()
                     .toList();
         }

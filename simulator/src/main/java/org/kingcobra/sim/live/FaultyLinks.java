@@ -27,7 +27,7 @@ import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
@@ -88,14 +88,14 @@ final class FaultyLinks implements AutoCloseable {
     }
 
     void begin(int replica, Behaviour behaviour) {
-        FaultySeat seat = seats.computeIfAbsent(replica, FaultySeat::new);
-        onThread(() -> seat.faulty.begin(behaviour));
+        FaultySeat replicaId = seats.computeIfAbsent(replica, FaultySeat::new);
+        onThread(() -> replicaId.faulty.begin(behaviour));
     }
 
     void end(int replica, Behaviour behaviour) {
-        FaultySeat seat = seats.get(replica);
-        if (seat != null) {
-            onThread(() -> seat.faulty.end(behaviour));
+        FaultySeat replicaId = seats.get(replica);
+        if (replicaId != null) {
+            onThread(() -> replicaId.faulty.end(behaviour));
         }
     }
 
@@ -141,11 +141,11 @@ final class FaultyLinks implements AutoCloseable {
 
         /** A seat's behaviours end when its key is replaced. */
         @Override
-        public void configured(int seat, ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
+        public void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {
             seats.keySet()
                     .removeIf(faulty ->
-                            chain.newest().seatOf(identities.get(faulty).id()) < 0);
-            direct.configured(seat, chain, peers);
+                            chain.newest().replicaIdOf(identities.get(faulty).id()) < 0);
+            direct.configured(replicaId, chain, peers);
         }
 
         @Override
@@ -154,8 +154,8 @@ final class FaultyLinks implements AutoCloseable {
         }
 
         @Override
-        public void retired(int seat) {
-            direct.retired(seat);
+        public void retired(int replicaId) {
+            direct.retired(replicaId);
         }
 
         @Override
@@ -195,7 +195,7 @@ final class FaultyLinks implements AutoCloseable {
 
     /** What a faulty replica has at hand. */
     private final class FaultySeat implements Place {
-        private final int seat;
+        private final int replicaId;
         private final ByzantineReplica faulty;
         private final RandomStream chance;
         private @Nullable Tapped links;
@@ -203,9 +203,9 @@ final class FaultyLinks implements AutoCloseable {
         private @Nullable Consumer<Notice> hintedClient;
         private long said;
 
-        FaultySeat(int seat) {
-            this.seat = seat;
-            this.chance = RandomStream.named(random.nextLong(), "seat " + seat);
+        FaultySeat(int replicaId) {
+            this.replicaId = replicaId;
+            this.chance = RandomStream.named(random.nextLong(), "seat " + replicaId);
             this.faulty = new ByzantineReplica(this);
         }
 
@@ -229,7 +229,7 @@ final class FaultyLinks implements AutoCloseable {
                 TransferCodec.decode(message).ifPresent(told -> faulty.heard(from, told));
             }
             if (isForAll) {
-                through.direct.send(from, seat, topic, message);
+                through.direct.send(from, replicaId, topic, message);
             }
         }
 
@@ -253,8 +253,8 @@ final class FaultyLinks implements AutoCloseable {
         }
 
         @Override
-        public int seat() {
-            return seat;
+        public int replicaId() {
+            return replicaId;
         }
 
         @Override
@@ -274,12 +274,12 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public Identity identity() {
-            return identities.get(seat);
+            return identities.get(replicaId);
         }
 
         @Override
         public Optional<StateImage> state() {
-            return Optional.of(states.apply(seat));
+            return Optional.of(states.apply(replicaId));
         }
 
         @Override
@@ -308,13 +308,13 @@ final class FaultyLinks implements AutoCloseable {
         /** To another faulty replica as well. */
         private void transmit(int to, Links.Topic topic, ByteString bytes) {
             Tapped through = links;
-            if (to != seat && through != null) {
+            if (to != replicaId && through != null) {
                 said++;
                 FaultySeat receiver = seats.get(to);
                 if (receiver == null) {
-                    through.direct.send(seat, to, topic, bytes);
+                    through.direct.send(replicaId, to, topic, bytes);
                 } else {
-                    receiver.hears(through, seat, topic, bytes);
+                    receiver.hears(through, replicaId, topic, bytes);
                 }
             }
         }
@@ -326,7 +326,7 @@ final class FaultyLinks implements AutoCloseable {
                 said++;
                 Optional<SignedReply> truth =
                         honest.filter(reply -> reply.getLeaf().equals(leaf));
-                to.accept(truth.orElseGet(() -> FalseAnswer.of(genesis.get(), seat, identity(), leaf, honest)));
+                to.accept(truth.orElseGet(() -> FalseAnswer.of(genesis.get(), replicaId, identity(), leaf, honest)));
             }
         }
 
@@ -334,7 +334,7 @@ final class FaultyLinks implements AutoCloseable {
         public void request(ByteString envelope) {
             Tapped through = links;
             for (int to = 0; to < identities.size() && through != null; to++) {
-                if (to != seat) {
+                if (to != replicaId) {
                     said++;
                     through.direct.request(to, envelope);
                 }

@@ -37,7 +37,7 @@ public final class FaultyReplicas implements AutoCloseable {
                 options.settings(),
                 () -> group().genesis(),
                 () -> group().genesis().groupId(),
-                seat -> group().snapshot(seat));
+                replicaId -> group().snapshot(replicaId));
         group = GroupLauncher.embedded(n, options.withGenesis(Identities.nonce(), identities), links::around, mounts);
     }
 

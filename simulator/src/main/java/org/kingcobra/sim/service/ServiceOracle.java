@@ -23,13 +23,13 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.HostRules;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.wire.HostCommand;
@@ -86,7 +86,7 @@ final class ServiceOracle implements Check, ServiceView {
     private final Map<ByteString, Envelope> lateReadings = new LinkedHashMap<>();
 
     private Violations findings = new Violations();
-    private @Nullable ReplicaHost host;
+    private @Nullable BatchExecutor host;
     private @Nullable StateImage firstState;
     private List<StateEntry> timers = List.of();
     private long timeMicros;
@@ -113,25 +113,25 @@ final class ServiceOracle implements Check, ServiceView {
         return hasFailed ? setUpSize : setUpCount;
     }
 
-    private ReplicaHost host() {
+    private BatchExecutor host() {
         return requireNonNull(host, "expected a batch first");
     }
 
-    private ReplicaHost newHost(HostRules rules) {
+    private BatchExecutor newHost(ExecutionLimits rules) {
         EnvelopeCheck signed = new EnvelopeCheck(setting.genesis().groupId(), setting.signatures());
         EnvelopeReader reader =
                 bytes -> lateReadings.containsKey(bytes) ? Decoded.valid(lateReadings.get(bytes)) : signed.check(bytes);
         return test.isUpgraded()
-                ? ReplicaHost.upgradable(setting.genesis(), reader, test.mounts(), rules, setting.signatures())
-                : new ReplicaHost(setting.genesis(), reader, test.mounts(), rules, setting.signatures());
+                ? BatchExecutor.upgradable(setting.genesis(), reader, test.mounts(), rules, setting.signatures())
+                : new BatchExecutor(setting.genesis(), reader, test.mounts(), rules, setting.signatures());
     }
 
     /** The oracle as it was after a batch. */
-    private ReplicaHost hostAt(long sequence) {
+    private BatchExecutor hostAt(long sequence) {
         if (sequence == host().sequence()) {
             return host();
         }
-        ReplicaHost earlier = newHost(host().rules());
+        BatchExecutor earlier = newHost(host().rules());
         try {
             earlier.restore(requireNonNull(
                     sequence == 0
@@ -237,7 +237,7 @@ final class ServiceOracle implements Check, ServiceView {
         checkExceptions(host(), step, isRequest);
     }
 
-    private void checkExceptions(ReplicaHost source, Supplier<String> step, boolean isRequest) {
+    private void checkExceptions(BatchExecutor source, Supplier<String> step, boolean isRequest) {
         for (ServiceFailure failure : source.takeFailures()) {
             if (!test.expects(failure.thrown())) {
                 String during = isRequest ? step.get() : failure.during();
@@ -271,7 +271,7 @@ final class ServiceOracle implements Check, ServiceView {
         if (answer.isEmpty() && roots.equals(expected.roots())) {
             return;
         }
-        List<String> details = transcript.difference(hostAt(event.sequence()), event.host(), event.seat());
+        List<String> details = transcript.difference(hostAt(event.sequence()), event.host(), event.replicaId());
         details.add(ADVICE + (test.isUpgraded() ? " It must mark every change with its version." : ""));
         String what = answer.orElseGet(() -> "its state of "
                 + String.join(
@@ -280,7 +280,8 @@ final class ServiceOracle implements Check, ServiceView {
                                 .entriesDiffering()
                                 .keySet())
                 + " differs from that of the service alone");
-        fail(new Violation(answer.isPresent() ? "I6" : "I1", atMicros, event.seat(), event.sequence(), what, details));
+        fail(new Violation(
+                answer.isPresent() ? "I6" : "I1", atMicros, event.replicaId(), event.sequence(), what, details));
     }
 
     @Override
@@ -304,7 +305,7 @@ final class ServiceOracle implements Check, ServiceView {
         }
         Reply newest = null;
         for (long sequence = host().sequence(); sequence >= oldest; sequence--) {
-            ReplicaHost then = hostAt(sequence);
+            BatchExecutor then = hostAt(sequence);
             Reply reply = then.read(query.service(), query.payload());
             checkExceptions(then, () -> text.operation(query), /* isRequest= */ true);
             if (reply.equals(event.reply())) {
@@ -344,10 +345,11 @@ final class ServiceOracle implements Check, ServiceView {
         List<RequestedOperation> reading =
                 List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(micros)));
         lateReadings.clear();
-        for (int seat : host().configuration().voters()) {
-            ClientId key = host().configuration().holder(seat).orElseThrow().key();
+        for (int replicaId : host().configuration().voters()) {
+            ClientId key =
+                    host().configuration().holder(replicaId).orElseThrow().key();
             long number = host().firstFreeOperation(key);
-            ByteString bytes = ByteString.copyFromUtf8("reading " + number + " of replica " + seat);
+            ByteString bytes = ByteString.copyFromUtf8("reading " + number + " of replica " + replicaId);
             lateReadings.put(
                     bytes, new Envelope(bytes, Digest.of(bytes), new ClientInstance(key, 0), number, number, reading));
         }

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
@@ -66,20 +66,20 @@ final class Transcript {
         return lines;
     }
 
-    List<String> state(ReplicaHost host) {
+    List<String> state(BatchExecutor host) {
         return section("state:", entries(host));
     }
 
     /** The entries that only one of two states has. */
-    List<String> difference(ReplicaHost alone, ReplicaHost replica, int seat) {
+    List<String> difference(BatchExecutor alone, BatchExecutor replica, int replicaId) {
         Set<String> expected = entries(alone);
         Set<String> actual = entries(replica);
-        List<String> lines = section("only replica " + seat + " has:", Sets.difference(actual, expected));
+        List<String> lines = section("only replica " + replicaId + " has:", Sets.difference(actual, expected));
         lines.addAll(section("only the service alone has:", Sets.difference(expected, actual)));
         return lines;
     }
 
-    private Set<String> entries(ReplicaHost host) {
+    private Set<String> entries(BatchExecutor host) {
         Set<String> entries = new LinkedHashSet<>();
         host.servicesInForce()
                 .forEach((name, service) ->

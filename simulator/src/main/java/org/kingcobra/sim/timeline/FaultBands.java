@@ -54,8 +54,8 @@ final class FaultBands {
 
     boolean isByzantine(int node) {
         return scenario.plan().faults().stream()
-                .anyMatch(fault -> (fault instanceof Fault.Byzantine byzantine && byzantine.seat() == node)
-                        || (fault instanceof Fault.Twins twins && twins.seat() == node)
+                .anyMatch(fault -> (fault instanceof Fault.Byzantine byzantine && byzantine.replicaId() == node)
+                        || (fault instanceof Fault.Twins twins && twins.replicaId() == node)
                         || (fault instanceof Fault.ClientFault client
                                 && scenario.replicas() + client.client() == node));
     }
@@ -83,12 +83,12 @@ final class FaultBands {
 
         @Override
         public List<Integer> pause(Fault.Pause fault) {
-            return List.of(fault.seat());
+            return List.of(fault.replicaId());
         }
 
         @Override
         public List<Integer> skew(Fault.Skew fault) {
-            return List.of(fault.seat());
+            return List.of(fault.replicaId());
         }
 
         @Override
@@ -113,17 +113,17 @@ final class FaultBands {
 
         @Override
         public List<Integer> disk(Fault.DiskFault fault) {
-            return List.of(fault.seat());
+            return List.of(fault.replicaId());
         }
 
         @Override
         public List<Integer> byzantine(Fault.Byzantine fault) {
-            return List.of(fault.seat());
+            return List.of(fault.replicaId());
         }
 
         @Override
         public List<Integer> twins(Fault.Twins fault) {
-            return List.of(fault.seat());
+            return List.of(fault.replicaId());
         }
 
         @Override

@@ -45,22 +45,22 @@ final class FaultWords implements Fault.Cases<String> {
 
     @Override
     public String crash(Fault.Crash fault) {
-        return name(fault.seat()) + " crashes";
+        return name(fault.replicaId()) + " crashes";
     }
 
     @Override
     public String restart(Fault.Restart fault) {
-        return name(fault.seat()) + " starts again, on its disk: " + NodeNames.words(fault.found());
+        return name(fault.replicaId()) + " starts again, on its disk: " + NodeNames.words(fault.found());
     }
 
     @Override
     public String pause(Fault.Pause fault) {
-        return name(fault.seat()) + " stands still";
+        return name(fault.replicaId()) + " stands still";
     }
 
     @Override
     public String skew(Fault.Skew fault) {
-        return name(fault.seat()) + "'s clock jumps by " + NodeNames.time(fault.jumpMicros()) + " and is off by "
+        return name(fault.replicaId()) + "'s clock jumps by " + NodeNames.time(fault.jumpMicros()) + " and is off by "
                 + fault.ratePpm() + " ppm";
     }
 
@@ -95,17 +95,17 @@ final class FaultWords implements Fault.Cases<String> {
 
     @Override
     public String disk(Fault.DiskFault fault) {
-        return name(fault.seat()) + "'s disk: " + NodeNames.words(fault.what());
+        return name(fault.replicaId()) + "'s disk: " + NodeNames.words(fault.what());
     }
 
     @Override
     public String byzantine(Fault.Byzantine fault) {
-        return name(fault.seat()) + " is Byzantine: " + NodeNames.words(fault.behaviour());
+        return name(fault.replicaId()) + " is Byzantine: " + NodeNames.words(fault.behaviour());
     }
 
     @Override
     public String twins(Fault.Twins fault) {
-        return name(fault.seat()) + " runs twice with one key";
+        return name(fault.replicaId()) + " runs twice with one key";
     }
 
     @Override

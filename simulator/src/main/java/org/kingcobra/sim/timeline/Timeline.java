@@ -91,7 +91,7 @@ public final class Timeline implements Observer {
 
     private record Said(int node, String what) {}
 
-    private record Head(int seat, Digest digest) {}
+    private record Head(int replicaId, Digest digest) {}
 
     @Override
     public void sent(long atMicros, int from, int to, SimMessage message) {
@@ -102,8 +102,8 @@ public final class Timeline implements Observer {
 
     /** What a faulty replica made of its words: only who hears it can tell. */
     @Override
-    public void heardFromFaulty(long atMicros, int seat, int from, SimMessage message) {
-        sent(atMicros, from, seat, message);
+    public void heardFromFaulty(long atMicros, int replicaId, int from, SimMessage message) {
+        sent(atMicros, from, replicaId, message);
     }
 
     private void proposes(long atMicros, int from, Vote vote, int envelopes) {
@@ -137,12 +137,12 @@ public final class Timeline implements Observer {
     }
 
     @Override
-    public void executed(long atMicros, int seat, DecidedBatch batch, Execution execution) {
+    public void executed(long atMicros, int replicaId, DecidedBatch batch, Execution execution) {
         Digest head = execution.chainHead();
         String what =
                 "executes " + batch.sequence() + " (" + batch.envelopes().size() + "), head " + head.abbreviated();
         String events = heads.containsKey(batch.sequence()) ? "" : events(execution);
-        compared(new Moment(atMicros, seat, Kind.EXECUTES, what + events), batch.sequence(), head);
+        compared(new Moment(atMicros, replicaId, Kind.EXECUTES, what + events), batch.sequence(), head);
     }
 
     private String events(Execution execution) {
@@ -169,15 +169,15 @@ public final class Timeline implements Observer {
         Optional<Head> first = Optional.ofNullable(heads.putIfAbsent(sequence, new Head(moment.node(), head)));
         Optional<Head> other = first.filter(known -> !known.digest().equals(head));
         Kind kind = other.isPresent() ? Kind.DIFFERS : moment.kind();
-        String unlike = other.map(known -> ", unlike " + NodeNames.node(known.seat(), replicas))
+        String unlike = other.map(known -> ", unlike " + NodeNames.node(known.replicaId(), replicas))
                 .orElse("");
         add(moment.atMicros(), moment.node(), kind, moment.what() + unlike);
     }
 
     @Override
-    public void restored(long atMicros, int seat, long sequence, Digest chainHead) {
+    public void restored(long atMicros, int replicaId, long sequence, Digest chainHead) {
         String what = "takes over the state after " + sequence;
-        compared(new Moment(atMicros, seat, Kind.CATCHES_UP, what), sequence, chainHead);
+        compared(new Moment(atMicros, replicaId, Kind.CATCHES_UP, what), sequence, chainHead);
     }
 
     @Override
@@ -223,18 +223,18 @@ public final class Timeline implements Observer {
     }
 
     @Override
-    public void stabilised(long atMicros, int seat, long sequence) {
-        add(atMicros, seat, Kind.EXECUTES, "checkpoint " + sequence + " is stable");
+    public void stabilised(long atMicros, int replicaId, long sequence) {
+        add(atMicros, replicaId, Kind.EXECUTES, "checkpoint " + sequence + " is stable");
     }
 
     @Override
-    public void diverged(long atMicros, int seat, long sequence) {
-        add(atMicros, seat, Kind.DIFFERS, "finds that it has diverged from a quorum after " + sequence);
+    public void diverged(long atMicros, int replicaId, long sequence) {
+        add(atMicros, replicaId, Kind.DIFFERS, "finds that it has diverged from a quorum after " + sequence);
     }
 
     @Override
-    public void suspected(long atMicros, int seat, int suspect, String why) {
-        add(atMicros, seat, Kind.REPORTS, "suspects " + NodeNames.node(suspect, replicas) + ": " + why);
+    public void suspected(long atMicros, int replicaId, int suspect, String why) {
+        add(atMicros, replicaId, Kind.REPORTS, "suspects " + NodeNames.node(suspect, replicas) + ": " + why);
     }
 
     @Override
@@ -245,25 +245,25 @@ public final class Timeline implements Observer {
     }
 
     @Override
-    public void reported(long atMicros, int seat, Evidence evidence) {
+    public void reported(long atMicros, int replicaId, Evidence evidence) {
         String against = NodeNames.node(evidence.accused(), replicas);
         String deed = evidence instanceof Evidence.Equivocation ? "equivocation" : "forgery";
-        add(atMicros, seat, Kind.REPORTS, "holds proof of " + deed + " by " + against);
+        add(atMicros, replicaId, Kind.REPORTS, "holds proof of " + deed + " by " + against);
     }
 
     @Override
-    public void broken(long atMicros, int seat, String what) {
-        add(atMicros, seat, Kind.FAILS, "stops: " + what);
+    public void broken(long atMicros, int replicaId, String what) {
+        add(atMicros, replicaId, Kind.FAILS, "stops: " + what);
     }
 
     @Override
-    public void crashed(long atMicros, int seat) {
-        add(atMicros, seat, Kind.FAILS, "crashes");
+    public void crashed(long atMicros, int replicaId) {
+        add(atMicros, replicaId, Kind.FAILS, "crashes");
     }
 
     @Override
-    public void restarted(long atMicros, int seat, DiskOutcome found) {
-        add(atMicros, seat, Kind.FAILS, "starts again, on its disk: " + NodeNames.words(found));
+    public void restarted(long atMicros, int replicaId, DiskOutcome found) {
+        add(atMicros, replicaId, Kind.FAILS, "starts again, on its disk: " + NodeNames.words(found));
     }
 
     @Override

@@ -2,7 +2,7 @@ package org.kingcobra.sim.workload;
 
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -91,7 +91,7 @@ public final class CounterWorkload implements Workload {
             count.set(count.get() + Long.parseLong(words.get(1)));
             return words.get(0).equals("add")
                     ? Reply.done(count.get().toString())
-                    : Reply.refused(HostStatus.MALFORMED_COMMAND, "would be " + count.get());
+                    : Reply.refused(CoreStatus.MALFORMED_COMMAND, "would be " + count.get());
         };
     }
 
@@ -102,7 +102,7 @@ public final class CounterWorkload implements Workload {
         }
         long sum = count[0] + Long.parseLong(words.get(1));
         if (words.get(0).equals("try")) {
-            return Reply.refused(HostStatus.MALFORMED_COMMAND, "would be " + sum);
+            return Reply.refused(CoreStatus.MALFORMED_COMMAND, "would be " + sum);
         }
         count[0] = sum;
         return Reply.done(Long.toString(sum));

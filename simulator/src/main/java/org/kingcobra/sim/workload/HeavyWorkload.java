@@ -3,7 +3,7 @@ package org.kingcobra.sim.workload;
 import com.google.common.primitives.Longs;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -124,7 +124,7 @@ public final class HeavyWorkload implements Workload {
     }
 
     private static Reply malformed() {
-        return Reply.refused(HostStatus.MALFORMED_COMMAND, "expected work and a number of steps");
+        return Reply.refused(CoreStatus.MALFORMED_COMMAND, "expected work and a number of steps");
     }
 
     private static Service service(StateSpace space) {

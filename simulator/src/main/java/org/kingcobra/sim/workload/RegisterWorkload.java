@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -166,7 +166,7 @@ public final class RegisterWorkload implements Workload {
             List<String> words = Text.words(query);
             return words.get(0).equals("read")
                     ? Reply.done(value(words.get(1)))
-                    : Reply.refused(HostStatus.NOT_READABLE, "expected read and a key");
+                    : Reply.refused(CoreStatus.NOT_READABLE, "expected read and a key");
         }
 
         @Override

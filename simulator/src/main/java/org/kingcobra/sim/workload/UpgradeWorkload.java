@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -177,7 +177,7 @@ public final class UpgradeWorkload implements Workload {
                         .lastEntry()
                         .getValue();
                 if (version == 0) {
-                    return Optional.of(Reply.refused(HostStatus.UNKNOWN_SERVICE));
+                    return Optional.of(Reply.refused(CoreStatus.UNKNOWN_SERVICE));
                 }
                 return amount(command, tag == BILLING ? "bill" : "add")
                         .map(amount -> sums.merge(tag, (long) amount, Long::sum).toString())

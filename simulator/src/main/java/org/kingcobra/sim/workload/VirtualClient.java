@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -131,7 +131,7 @@ final class VirtualClient implements Client {
     /** As the shipped client tells its callers; the number matters to nobody here. */
     private void answered(Reply reply) {
         CompletableFuture<Reply> waiting = sent.remove().reply();
-        if (reply.is(HostStatus.RESULT_FORGOTTEN)) {
+        if (reply.is(CoreStatus.RESULT_FORGOTTEN)) {
             waiting.completeExceptionally(new ResultForgottenException(new OperationId(id, 1), reply.effective()));
         } else {
             waiting.complete(reply);

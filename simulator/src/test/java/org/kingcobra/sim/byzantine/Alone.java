@@ -48,26 +48,26 @@ final class Alone implements Place {
         random = RandomStream.named(seed, "liar");
         SimKeys keys = new SimKeys(RandomStream.named(seed, "keys"));
         identities = IntStream.range(0, replicas)
-                .mapToObj(seat -> keys.identity("replica " + seat))
+                .mapToObj(replicaId -> keys.identity("replica " + replicaId))
                 .toList();
         Genesis genesis = new Genesis(
                 Digest.ZERO.bytes(), identities.stream().map(Identity::id).toList());
         membership = new Membership(genesis.groupId(), 0, genesis.replicas(), keys);
     }
 
-    Vote vote(int seat, SignedKind kind, Slot slot, Digest digest) {
-        return membership.sign(seat, identities.get(seat), kind, slot, digest);
+    Vote vote(int replicaId, SignedKind kind, Slot slot, Digest digest) {
+        return membership.sign(replicaId, identities.get(replicaId), kind, slot, digest);
     }
 
     /** Of all that are not the faulty replica. */
     Certificate certificate(SignedKind kind, Slot slot, Digest digest) {
         return Certificate.of(IntStream.range(1, identities.size())
-                .mapToObj(seat -> vote(seat, kind, slot, digest))
+                .mapToObj(replicaId -> vote(replicaId, kind, slot, digest))
                 .toList());
     }
 
     @Override
-    public int seat() {
+    public int replicaId() {
         return FAULTY;
     }
 

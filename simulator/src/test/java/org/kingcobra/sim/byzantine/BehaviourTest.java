@@ -2,7 +2,7 @@ package org.kingcobra.sim.byzantine;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Every behaviour of the catalogue, in the first leader's seat and in another, on calm and on rough links. */
@@ -12,17 +12,17 @@ class BehaviourTest {
     @ParameterizedTest
     @EnumSource(Behaviour.class)
     void aGroupOfFourSurvivesALeaderThatBehavesLikeThis(Behaviour behaviour) {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage.of(seed, 4).behaviours(0, behaviour).survives();
-            Stage.of(seed, 4).rough().behaviours(0, behaviour).survives();
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster.of(seed, 4).behaviours(0, behaviour).survives();
+            TestCluster.of(seed, 4).rough().behaviours(0, behaviour).survives();
         }
     }
 
     @ParameterizedTest
     @EnumSource(Behaviour.class)
     void aGroupOfFourSurvivesAFollowerThatBehavesLikeThis(Behaviour behaviour) {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage.of(seed, 4).rough().behaviours(2, behaviour).survives();
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster.of(seed, 4).rough().behaviours(2, behaviour).survives();
         }
     }
 }

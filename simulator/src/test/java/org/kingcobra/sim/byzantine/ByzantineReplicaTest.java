@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.kernel.RandomStream;
 
@@ -17,7 +17,7 @@ class ByzantineReplicaTest {
 
     @Test
     void anyBehavioursOfAnyFSeatsAreSurvived() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             survives(seed);
         }
     }
@@ -35,20 +35,20 @@ class ByzantineReplicaTest {
         }
     }
 
-    private static Stage run(int seed) {
+    private static TestCluster run(int seed) {
         RandomStream random = RandomStream.named(seed, "liars");
         int replicas = SIZES[random.below(SIZES.length)];
-        Stage stage = new Stage(seed, Stage.Size.of(replicas), settings(random));
+        TestCluster stage = new TestCluster(seed, TestCluster.Size.of(replicas), settings(random));
         if (random.below(2) == 0) {
             stage.rough();
         }
         int first = random.below(replicas);
         for (int faulty = 0; faulty < new GroupSize(replicas).f(); faulty++) {
-            int seat = (first + faulty) % replicas;
+            int replicaId = (first + faulty) % replicas;
             for (int misbehaviour = random.below(4); misbehaviour >= 0; misbehaviour--) {
                 long from = random.below(3) == 0 ? random.exponential(SOON_MICROS / 10) : 0;
-                long to = random.below(3) == 0 ? from + random.exponential(SOON_MICROS) : Stage.FOREVER_MICROS;
-                stage.misbehavesBetween(seat, random.pick(Behaviour.class), from, to);
+                long to = random.below(3) == 0 ? from + random.exponential(SOON_MICROS) : TestCluster.FOREVER_MICROS;
+                stage.misbehavesBetween(replicaId, random.pick(Behaviour.class), from, to);
             }
         }
         cut(stage, replicas, random);
@@ -67,7 +67,7 @@ class ByzantineReplicaTest {
                 .withTimersMicros(200_000, 50_000, 500_000);
     }
 
-    private static void cut(Stage stage, int replicas, RandomStream random) {
+    private static void cut(TestCluster stage, int replicas, RandomStream random) {
         long at = 0;
         for (int cuts = random.below(4); cuts > 0; cuts--) {
             long from = at + random.exponential(50_000);

@@ -36,7 +36,7 @@ import org.kingcobra.sim.byzantine.LeaderChangeFaults.OldLocks;
 import org.kingcobra.sim.byzantine.ProposalFaults.Hoarding;
 import org.kingcobra.sim.byzantine.ProposalFaults.Recantation;
 import org.kingcobra.sim.byzantine.TransferFaults.InventedState;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** Each behaviour takes effect; otherwise surviving it would prove nothing. */
 class MisbehaviourTest {
@@ -49,11 +49,11 @@ class MisbehaviourTest {
     @ValueSource(ints = {4, 7, 31, 32, 100})
     void whoDeceivesSomeDeceivesNeitherAllNorNobodyNorItself(int replicas) {
         for (int seed = 0; seed < DRAWS; seed++) {
-            SeatSet some = new Seat(new Alone(seed, replicas)).somePeers();
+            ReplicaSet some = new BehaviourContext(new Alone(seed, replicas)).somePeers();
             assertTrue(some.size() > 0 && some.size() < replicas - 1, some::toString);
             assertFalse(some.has(Alone.FAULTY), some::toString);
-            for (int seat = replicas; seat < SeatSet.SEATS_MAX; seat++) {
-                assertFalse(some.has(seat), some::toString);
+            for (int replicaId = replicas; replicaId < ReplicaSet.SEATS_MAX; replicaId++) {
+                assertFalse(some.has(replicaId), some::toString);
             }
         }
     }
@@ -66,7 +66,7 @@ class MisbehaviourTest {
             place.state =
                     Optional.of(new StateImage(ByteString.EMPTY, List.of(Page.of(ByteString.copyFromUtf8("page")))));
             Certificate signed = place.certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), NEW);
-            InventedState misbehaviour = new InventedState(new Seat(place));
+            InventedState misbehaviour = new InventedState(new BehaviourContext(place));
             Certificate claimed = claimed(misbehaviour, signed);
             assertEquals(claimed, claimed(misbehaviour, signed), "the same to everybody");
             long sequence = claimed.sequence();
@@ -95,12 +95,12 @@ class MisbehaviourTest {
     @Test
     void theFirstLockOfASequenceIsRememberedWhateverLaterRegenciesMakeOfIt() {
         Alone place = new Alone(1, 4);
-        OldLocks locks = new OldLocks(new Seat(place));
+        OldLocks locks = new OldLocks(new BehaviourContext(place));
         locks.heard(write(place, 1, 0, OLD));
         assertEquals(List.of(), shown(locks, 0, 0, 9));
         locks.heard(write(place, 2, 0, OLD)); // with the faulty replica's a quorum
-        for (int seat = 1; seat < 4; seat++) {
-            locks.heard(write(place, seat, 1, NEW));
+        for (int replicaId = 1; replicaId < 4; replicaId++) {
+            locks.heard(write(place, replicaId, 1, NEW));
         }
         Certificate lock = shown(locks, 0, 0, 9).get(0);
         assertEquals(OLD, lock.digest());
@@ -122,15 +122,15 @@ class MisbehaviourTest {
                 .toList();
     }
 
-    private static Vote write(Alone place, int seat, long regency, Digest value) {
-        return place.vote(seat, SignedKind.WRITE, new Slot(0, regency, 5), value);
+    private static Vote write(Alone place, int replicaId, long regency, Digest value) {
+        return place.vote(replicaId, SignedKind.WRITE, new Slot(0, regency, 5), value);
     }
 
     /** With its own vote it has a quorum, and nobody else does. */
     @Test
     void aHoarderHidesItsLockFromTheNextLeaderAndShowsItToTheOneAfter() throws InvalidProtocolBufferException {
         Alone place = new Alone(1, 4);
-        Hoarding misbehaviour = new Hoarding(new Seat(place));
+        Hoarding misbehaviour = new Hoarding(new BehaviourContext(place));
         Batch batch = Batch.of(List.of(ByteString.copyFromUtf8("one"), ByteString.copyFromUtf8("two")));
         Slot slot = new Slot(0, 0, 5);
         Message.Propose honest =
@@ -169,7 +169,7 @@ class MisbehaviourTest {
     @Test
     void whoTellsWhereItStandsIsToldSomethingElse() {
         Alone place = new Alone(1, 4);
-        Recantation misbehaviour = new Recantation(new Seat(place));
+        Recantation misbehaviour = new Recantation(new BehaviourContext(place));
         Message.Propose first = new Message.Propose(
                 place.vote(Alone.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()), Batch.EMPTY);
         assertEquals(List.of(first), misbehaviour.instead(1, first));
@@ -184,7 +184,7 @@ class MisbehaviourTest {
     @Test
     void aFalseStopDataForgetsLocksShowsOldOnesAndClaimsLessOrMore() throws InvalidProtocolBufferException {
         Alone place = new Alone(1, 4);
-        FalseStopData misbehaviour = new FalseStopData(new Seat(place));
+        FalseStopData misbehaviour = new FalseStopData(new BehaviourContext(place));
         misbehaviour.heard(1, new Message.VoteMessage(write(place, 1, 0, OLD)));
         misbehaviour.heard(2, new Message.VoteMessage(write(place, 2, 0, OLD)));
         SignedStopData honest = stopData(place, Alone.FAULTY);
@@ -208,13 +208,13 @@ class MisbehaviourTest {
     }
 
     /** One sequence executed, the next one locked. */
-    private static SignedStopData stopData(Alone place, int seat) {
+    private static SignedStopData stopData(Alone place, int replicaId) {
         ByteString body = StopDataBodyProto.newBuilder()
                 .addExecuted(MessageCodec.encode(place.certificate(SignedKind.ACCEPT, new Slot(0, 3, 4), NEW)))
                 .addUndecided(MessageCodec.encode(place.certificate(SignedKind.WRITE, new Slot(0, 3, 5), NEW)))
                 .build()
                 .toByteString();
-        return new SignedStopData(place.vote(seat, SignedKind.STOP_DATA, REGENCY, Digest.of(body)), body);
+        return new SignedStopData(place.vote(replicaId, SignedKind.STOP_DATA, REGENCY, Digest.of(body)), body);
     }
 
     @Test
@@ -222,7 +222,7 @@ class MisbehaviourTest {
         Set<String> shown = new TreeSet<>();
         for (int seed = 0; seed < DRAWS; seed++) {
             Alone place = new Alone(seed, 4);
-            FalseSync misbehaviour = new FalseSync(new Seat(place));
+            FalseSync misbehaviour = new FalseSync(new BehaviourContext(place));
             List<SignedStopData> proofs = List.of(stopData(place, 0), stopData(place, 1), stopData(place, 2));
             Digest digest = Message.Sync.digest(proofs);
             Message.Sync honest = new Message.Sync(place.vote(Alone.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 
 /** Two replicas with one key, by the small-scope method: every scenario of a few rounds, a sample of them in each build. */
 public class TwinsTest {
@@ -77,9 +77,9 @@ public class TwinsTest {
         }
     }
 
-    private static Stage survived(TwinScenario scenario, long seed) {
+    private static TestCluster survived(TwinScenario scenario, long seed) {
         try {
-            Stage stage = new Stage(seed, new Stage.Size(scenario.replicas(), 2, 4));
+            TestCluster stage = new TestCluster(seed, new TestCluster.Size(scenario.replicas(), 2, 4));
             return stage.twins(scenario).survives();
         } catch (AssertionError e) {
             throw new AssertionError(scenario + ": " + e.getMessage(), e);

@@ -98,8 +98,8 @@ class BrokenServiceTest {
         List<Integer> diverged = new ArrayList<>();
         SimReport report = run(counter -> new Slip(counter.incrementAndGet() == third), new Observer() {
             @Override
-            public void diverged(long atMicros, int seat, long sequence) {
-                diverged.add(seat);
+            public void diverged(long atMicros, int replicaId, long sequence) {
+                diverged.add(replicaId);
             }
         });
         assertEquals(

@@ -35,15 +35,15 @@ class LeadershipTest {
         }
     }
 
-    private void stop(int seat, long regency) {
+    private void stop(int replicaId, long regency) {
         Vote vote = told.membership.sign(
-                seat, told.replicas.get(seat), SignedKind.STOP, new Slot(0, regency, 0), Digest.ZERO);
-        told.checks.said(told.nowMicros, seat, new Message.Stop(vote));
+                replicaId, told.replicas.get(replicaId), SignedKind.STOP, new Slot(0, regency, 0), Digest.ZERO);
+        told.checks.said(told.nowMicros, replicaId, new Message.Stop(vote));
     }
 
     /** The replica sends SUSPECT for the leader before this regency. */
-    private void suspect(int seat, long regency) {
-        told.checks.said(told.nowMicros, seat, new Message.Suspect(0, regency - 1));
+    private void suspect(int replicaId, long regency) {
+        told.checks.said(told.nowMicros, replicaId, new Message.Suspect(0, regency - 1));
     }
 
     @Test
@@ -55,15 +55,15 @@ class LeadershipTest {
         expect("replica 1 leaves replica 0");
     }
 
-    private void write(int seat, Slot slot) {
+    private void write(int replicaId, Slot slot) {
         Vote vote = told.membership
                 .numbered(slot.membership())
-                .sign(seat, told.replicas.get(seat), SignedKind.WRITE, slot, Digest.ZERO);
-        told.checks.said(told.nowMicros, seat, new Message.VoteMessage(vote));
+                .sign(replicaId, told.replicas.get(replicaId), SignedKind.WRITE, slot, Digest.ZERO);
+        told.checks.said(told.nowMicros, replicaId, new Message.VoteMessage(vote));
     }
 
-    private void judge(int seat, Verdict verdict) {
-        told.checks.judged(new Judged(told.nowMicros, seat, 3, Digest.ZERO, verdict));
+    private void judge(int replicaId, Verdict verdict) {
+        told.checks.judged(new Judged(told.nowMicros, replicaId, 3, Digest.ZERO, verdict));
     }
 
     @Test

@@ -22,17 +22,18 @@ import org.kingcobra.bft.model.Digest;
 class PromisesTest {
     private final Told told = new Told();
 
-    private Vote vote(int seat, SignedKind kind, long regency, long sequence, String value) {
+    private Vote vote(int replicaId, SignedKind kind, long regency, long sequence, String value) {
         Digest digest = Digest.of(ByteString.copyFromUtf8(value));
-        return told.membership.sign(seat, told.replicas.get(seat), kind, new Slot(0, regency, sequence), digest);
+        return told.membership.sign(
+                replicaId, told.replicas.get(replicaId), kind, new Slot(0, regency, sequence), digest);
     }
 
-    private Vote write(int seat, long regency, String value) {
-        return vote(seat, SignedKind.WRITE, regency, 1, value);
+    private Vote write(int replicaId, long regency, String value) {
+        return vote(replicaId, SignedKind.WRITE, regency, 1, value);
     }
 
-    private Vote accept(int seat, long regency, String value) {
-        return vote(seat, SignedKind.ACCEPT, regency, 1, value);
+    private Vote accept(int replicaId, long regency, String value) {
+        return vote(replicaId, SignedKind.ACCEPT, regency, 1, value);
     }
 
     private void say(Vote... votes) {
@@ -42,37 +43,37 @@ class PromisesTest {
     }
 
     /** After something has waited for long enough. */
-    private void stop(int seat, long regency) {
-        told.checks.arrived(seat, told.secretly(told.alice, 1, 1));
+    private void stop(int replicaId, long regency) {
+        told.checks.arrived(replicaId, told.secretly(told.alice, 1, 1));
         told.nowMicros += Told.SETTINGS.leaderTimeoutMicros();
-        int peer = (seat + 2) % Told.FAULTY; // With the faulty replica, the suspicions make a quorum.
+        int peer = (replicaId + 2) % Told.FAULTY; // With the faulty replica, the suspicions make a quorum.
         told.checks.said(told.nowMicros, peer, new Message.Ping(0));
         told.checks.said(told.nowMicros, peer, new Message.Suspect(0, regency - 1));
-        Vote vote = vote(seat, SignedKind.STOP, regency, 0, "");
-        told.checks.said(told.nowMicros, seat, new Message.Stop(vote));
+        Vote vote = vote(replicaId, SignedKind.STOP, regency, 0, "");
+        told.checks.said(told.nowMicros, replicaId, new Message.Stop(vote));
     }
 
-    private void propose(int seat, long regency, long sequence) {
-        Vote vote = vote(seat, SignedKind.PROPOSE, regency, sequence, "a");
-        told.checks.said(told.nowMicros, seat, new Message.Propose(vote, Batch.EMPTY));
+    private void propose(int replicaId, long regency, long sequence) {
+        Vote vote = vote(replicaId, SignedKind.PROPOSE, regency, sequence, "a");
+        told.checks.said(told.nowMicros, replicaId, new Message.Propose(vote, Batch.EMPTY));
     }
 
-    private void begin(int seat, LogRecord... records) {
+    private void begin(int replicaId, LogRecord... records) {
         Incarnation incarnation =
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of(records));
-        told.checks.began(told.nowMicros, seat, incarnation);
+        told.checks.began(told.nowMicros, replicaId, incarnation);
     }
 
     /** Another incarnation, which knows that it has forgotten. */
-    private void beginAnew(int seat) {
+    private void beginAnew(int replicaId) {
         Incarnation incarnation = new Incarnation(
                 Digest.of(ByteString.EMPTY), Roster.genesis(4), Optional.empty(), Optional.empty(), List.of());
-        told.checks.began(told.nowMicros, seat, incarnation);
+        told.checks.began(told.nowMicros, replicaId, incarnation);
     }
 
-    private void checkpoint(int seat, long sequence) {
-        Vote vote = vote(seat, SignedKind.CHECKPOINT, 0, sequence, "state");
-        told.checks.said(told.nowMicros, seat, new Message.Checkpoint(vote));
+    private void checkpoint(int replicaId, long sequence) {
+        Vote vote = vote(replicaId, SignedKind.CHECKPOINT, 0, sequence, "state");
+        told.checks.said(told.nowMicros, replicaId, new Message.Checkpoint(vote));
     }
 
     private LogRecord decided(long sequence) {
@@ -188,8 +189,8 @@ class PromisesTest {
         expectNothing();
     }
 
-    private LogRecord stopped(int seat, long regency) {
-        return new LogRecord.Stopped(vote(seat, SignedKind.STOP, regency, 0, ""));
+    private LogRecord stopped(int replicaId, long regency) {
+        return new LogRecord.Stopped(vote(replicaId, SignedKind.STOP, regency, 0, ""));
     }
 
     @Test

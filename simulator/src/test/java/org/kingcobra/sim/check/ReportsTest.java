@@ -80,10 +80,10 @@ class ReportsTest {
         told.expect("I11");
     }
 
-    private void begin(int seat) {
+    private void begin(int replicaId) {
         told.checks.began(
                 told.nowMicros,
-                seat,
+                replicaId,
                 new Incarnation(Digest.ZERO, Roster.genesis(4), Optional.empty(), Optional.empty(), List.of()));
     }
 
@@ -139,14 +139,14 @@ class ReportsTest {
         return ByteString.copyFrom(bytes);
     }
 
-    private void propose(int seat, ByteString envelope) {
+    private void propose(int replicaId, ByteString envelope) {
         Batch batch = Batch.of(List.of(envelope));
         Vote vote = told.membership.sign(
                 Told.FAULTY, told.replicas.get(Told.FAULTY), SignedKind.PROPOSE, Told.SLOT, batch.digest());
-        told.checks.heard(told.nowMicros, seat, new Message.Propose(vote, batch));
+        told.checks.heard(told.nowMicros, replicaId, new Message.Propose(vote, batch));
     }
 
-    private void hear(int seat, Vote vote) {
-        told.checks.heard(told.nowMicros, seat, new Message.VoteMessage(vote));
+    private void hear(int replicaId, Vote vote) {
+        told.checks.heard(told.nowMicros, replicaId, new Message.VoteMessage(vote));
     }
 }

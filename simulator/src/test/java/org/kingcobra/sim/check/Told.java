@@ -14,14 +14,14 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.HostValidation;
 import org.kingcobra.bft.internal.execution.MerkleTree;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -38,7 +38,7 @@ import org.kingcobra.sim.check.Check.Ending;
 import org.kingcobra.sim.check.Check.Executed;
 import org.kingcobra.sim.check.Check.Signed;
 import org.kingcobra.sim.check.Check.Standing;
-import org.kingcobra.sim.check.Facts.SeatView;
+import org.kingcobra.sim.check.Facts.ReplicaView;
 import org.kingcobra.sim.kernel.EventQueue;
 import org.kingcobra.sim.kernel.Keys.SimKeys;
 import org.kingcobra.sim.kernel.RandomStream;
@@ -57,7 +57,7 @@ final class Told {
 
     private final SimKeys keys = new SimKeys(RandomStream.named(1, "keys"));
     final List<Identity> replicas = IntStream.range(0, 4)
-            .mapToObj(seat -> keys.identity("replica " + seat))
+            .mapToObj(replicaId -> keys.identity("replica " + replicaId))
             .toList();
     final Identity alice = keys.identity("alice");
     final Identity bob = keys.identity("bob");
@@ -65,12 +65,12 @@ final class Told {
             Digest.hasher().digest().bytes(),
             replicas.stream().map(Identity::id).toList());
     final Membership membership = new Membership(genesis.groupId(), 0, genesis.replicas(), keys);
-    private final List<ReplicaHost> hosts = new ArrayList<>();
+    private final List<BatchExecutor> hosts = new ArrayList<>();
     final Checks checks = new Checks(
             new Facts(
                     genesis.replicas().size(),
                     SETTINGS,
-                    new HostRules(1, 1, 8, 1 << 20),
+                    new ExecutionLimits(1, 1, 8, 1 << 20),
                     new Seats(),
                     bytes -> Optional.empty(),
                     (replica, reply) -> SignedReplies.verifyAnswer(reply, genesis, keys)
@@ -84,7 +84,7 @@ final class Told {
             (findings, order) -> List.of());
     final EventQueue queue = new EventQueue();
     final List<SimDisk> disks = IntStream.range(0, 4)
-            .mapToObj(seat -> new SimDisk(queue, RandomStream.named(seat, "disk")))
+            .mapToObj(replicaId -> new SimDisk(queue, RandomStream.named(replicaId, "disk")))
             .toList();
     private final List<ReplicatedCell<Long>> hidden = new ArrayList<>();
     final TreeSet<Integer> amnesiac = new TreeSet<>();
@@ -98,7 +98,7 @@ final class Told {
 
     Told() {
         EnvelopeCheck check = new EnvelopeCheck(genesis.groupId(), keys);
-        replicas.forEach(replica -> hosts.add(new ReplicaHost(genesis, check, List.of(counter()))));
+        replicas.forEach(replica -> hosts.add(new BatchExecutor(genesis, check, List.of(counter()))));
     }
 
     private static Model counted() {
@@ -107,8 +107,8 @@ final class Told {
     }
 
     /** Something that no reply and no head of the chain tells of. */
-    void hide(int seat) {
-        hidden.get(seat).set(1L);
+    void hide(int replicaId) {
+        hidden.get(replicaId).set(1L);
     }
 
     private Mount counter() {
@@ -122,8 +122,8 @@ final class Told {
         });
     }
 
-    ReplicaHost host(int seat) {
-        return hosts.get(seat);
+    BatchExecutor host(int replicaId) {
+        return hosts.get(replicaId);
     }
 
     /** An envelope that nobody has been told of. */
@@ -146,26 +146,26 @@ final class Told {
     }
 
     /** Executes a batch at a seat and tells of it. */
-    void execute(int seat, ByteString... batch) {
-        tell(seat, List.of(batch), apply(seat, batch));
+    void execute(int replicaId, ByteString... batch) {
+        tell(replicaId, List.of(batch), apply(replicaId, batch));
     }
 
     void executeEverywhere(ByteString... batch) {
-        for (int seat = 0; seat < hosts.size(); seat++) {
-            execute(seat, batch);
+        for (int replicaId = 0; replicaId < hosts.size(); replicaId++) {
+            execute(replicaId, batch);
         }
     }
 
-    Execution apply(int seat, ByteString... batch) {
-        return hosts.get(seat).apply(new DecidedBatch(hosts.get(seat).sequence() + 1, List.of(batch)));
+    Execution apply(int replicaId, ByteString... batch) {
+        return hosts.get(replicaId).apply(new DecidedBatch(hosts.get(replicaId).sequence() + 1, List.of(batch)));
     }
 
-    void tell(int seat, List<ByteString> batch, Execution execution) {
+    void tell(int replicaId, List<ByteString> batch, Execution execution) {
         List<ByteString> copied = batch.stream()
                 .map(ByteString::toByteArray)
                 .map(UnsafeByteOperations::unsafeWrap)
                 .toList();
-        checks.executed(new Executed(nowMicros, seat, copied, execution, hosts.get(seat)));
+        checks.executed(new Executed(nowMicros, replicaId, copied, execution, hosts.get(replicaId)));
     }
 
     /** What a host would say had it come to other leaves. */
@@ -185,7 +185,7 @@ final class Told {
 
     List<Violation> end() {
         List<Standing> standings = IntStream.range(0, hosts.size())
-                .mapToObj(seat -> new Standing(seat, Optional.of(hosts.get(seat)), true))
+                .mapToObj(replicaId -> new Standing(replicaId, Optional.of(hosts.get(replicaId)), true))
                 .toList();
         checks.ended(new Ending(nowMicros, standings, List.of()));
         return checks.violations();
@@ -199,50 +199,50 @@ final class Told {
     }
 
     /** A faulty replica in the last seat, and one that has forgotten something in the seat before, once that is said. */
-    private final class Seats implements SeatView {
+    private final class Seats implements ReplicaView {
         @Override
-        public boolean isFaulty(int seat) {
-            return seat == FAULTY || amnesiac.contains(seat);
+        public boolean isFaulty(int replicaId) {
+            return replicaId == FAULTY || amnesiac.contains(replicaId);
         }
 
         @Override
-        public boolean isByzantine(int seat) {
-            return seat == FAULTY;
+        public boolean isByzantine(int replicaId) {
+            return replicaId == FAULTY;
         }
 
         @Override
-        public boolean isAccountable(int seat) {
-            return seat != FAULTY && !deceived.contains(seat);
+        public boolean isAccountable(int replicaId) {
+            return replicaId != FAULTY && !deceived.contains(replicaId);
         }
 
         @Override
-        public Optional<Slot> regency(int seat) {
+        public Optional<Slot> regency(int replicaId) {
             return Optional.of(membership.slot(FAULTY, 0)); // the faulty replica leads it
         }
 
         @Override
-        public boolean keepsProposal(int seat, long sequence) {
+        public boolean keepsProposal(int replicaId, long sequence) {
             return sequence > 0 && keeps;
         }
 
         @Override
-        public boolean judgesProposal(int seat, long sequence) {
+        public boolean judgesProposal(int replicaId, long sequence) {
             return judges;
         }
 
         @Override
-        public long clockMicros(int seat) {
+        public long clockMicros(int replicaId) {
             return nowMicros;
         }
 
         @Override
-        public boolean isSpent(int seat, ByteString envelope) {
+        public boolean isSpent(int replicaId, ByteString envelope) {
             return spent;
         }
 
         @Override
-        public SimDisk disk(int seat) {
-            return disks.get(seat);
+        public SimDisk disk(int replicaId) {
+            return disks.get(replicaId);
         }
     }
 
@@ -254,8 +254,8 @@ final class Told {
     }
 
     /** In the slot of which the faulty replica leads the regency. */
-    Vote vote(int seat, SignedKind kind, String value) {
+    Vote vote(int replicaId, SignedKind kind, String value) {
         Digest digest = Digest.of(ByteString.copyFromUtf8(value));
-        return membership.sign(seat, replicas.get(seat), kind, SLOT, digest);
+        return membership.sign(replicaId, replicas.get(replicaId), kind, SLOT, digest);
     }
 }

@@ -32,7 +32,8 @@ class FaultPlansProperties {
     void noMoreThanFReplicasAreByzantine(@ForAll("plans") FaultPlan plan) {
         long byzantine = plan.faults().stream()
                 .filter(fault -> fault.kind() == FaultKind.BYZANTINE || fault.kind() == FaultKind.TWINS)
-                .map(fault -> fault instanceof Fault.Byzantine one ? one.seat() : ((Fault.Twins) fault).seat())
+                .map(fault ->
+                        fault instanceof Fault.Byzantine one ? one.replicaId() : ((Fault.Twins) fault).replicaId())
                 .distinct()
                 .count();
         assertTrue(byzantine <= 2, plan::toString);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
@@ -326,7 +326,7 @@ class SimRunsTest {
         @Override
         public Reply apply(Ordered command) {
             Reply reply = super.apply(command);
-            return count % 7 == 0 ? Reply.refused(HostStatus.MALFORMED_COMMAND) : reply;
+            return count % 7 == 0 ? Reply.refused(CoreStatus.MALFORMED_COMMAND) : reply;
         }
     }
 

@@ -132,13 +132,13 @@ class FaultyReplicasIT {
                         client,
                         new Controls(
                                 group.faults::acted,
-                                seat -> group.server(seat).crash(),
+                                replicaId -> group.server(replicaId).crash(),
                                 group::start,
-                                seat -> group.server(seat).metrics()));
-                for (int seat = 0; seat < 4; seat++) {
-                    ReplicaServer server = group.server(seat);
-                    if (seat != faultySeat(behaviour)) {
-                        Awaitility.await("replica " + seat)
+                                replicaId -> group.server(replicaId).metrics()));
+                for (int replicaId = 0; replicaId < 4; replicaId++) {
+                    ReplicaServer server = group.server(replicaId);
+                    if (replicaId != faultySeat(behaviour)) {
+                        Awaitility.await("replica " + replicaId)
                                 .atMost(Duration.ofMinutes(1))
                                 .until(() -> server.status()
                                         .stateRoots()
@@ -189,8 +189,8 @@ class FaultyReplicasIT {
         assertTrue(
                 !isReported
                         || IntStream.range(0, 4)
-                                .anyMatch(seat ->
-                                        group.metrics.apply(seat).count(faulty, ReplicaMetrics.Conduct.PROOF) > 0),
+                                .anyMatch(replicaId ->
+                                        group.metrics.apply(replicaId).count(faulty, ReplicaMetrics.Conduct.PROOF) > 0),
                 "a replica's proof is in its metrics");
         System.out.printf(
                 "%s: acted %d times, %d answers, longest wait %d ms, %s%n",

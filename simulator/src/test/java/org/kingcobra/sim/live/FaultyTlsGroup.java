@@ -26,7 +26,7 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.NetworkLauncher;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
 
@@ -51,7 +51,7 @@ final class FaultyTlsGroup implements AutoCloseable {
         GroupConfig made = GroupConfig.create(folder, addresses);
         config = made;
         keys = IntStream.range(0, 4)
-                .mapToObj(seat -> made.identity("replica-" + seat))
+                .mapToObj(replicaId -> made.identity("replica-" + replicaId))
                 .toList();
         faults = new FaultyLinks(
                 keys,
@@ -59,7 +59,7 @@ final class FaultyTlsGroup implements AutoCloseable {
                 made::genesis,
                 Suppliers.memoize(() ->
                         Clients.status(made, Duration.ofMinutes(1)).history().orElseThrow()),
-                seat -> server(seat).snapshot());
+                replicaId -> server(replicaId).snapshot());
         tapped = faults.around(new BySender());
     }
 
@@ -78,18 +78,22 @@ final class FaultyTlsGroup implements AutoCloseable {
         }
     }
 
-    void start(int seat) {
+    void start(int replicaId) {
         servers.put(
-                seat,
+                replicaId,
                 NetworkLauncher.join(
-                        config, seat, ReplicaOptions.DEFAULT.withIdentity(keys.get(seat)), List.of(mount), own -> {
-                            links.put(seat, own);
+                        config,
+                        replicaId,
+                        ReplicaOptions.DEFAULT.withIdentity(keys.get(replicaId)),
+                        List.of(mount),
+                        own -> {
+                            links.put(replicaId, own);
                             return tapped;
                         }));
     }
 
-    ReplicaServer server(int seat) {
-        return requireNonNull(servers.get(seat));
+    ReplicaServer server(int replicaId) {
+        return requireNonNull(servers.get(replicaId));
     }
 
     @Override
@@ -99,8 +103,8 @@ final class FaultyTlsGroup implements AutoCloseable {
     }
 
     private final class BySender implements Links {
-        private Links of(int seat) {
-            return requireNonNull(links.get(seat));
+        private Links of(int replicaId) {
+            return requireNonNull(links.get(replicaId));
         }
 
         @Override
@@ -120,8 +124,8 @@ final class FaultyTlsGroup implements AutoCloseable {
         }
 
         @Override
-        public void configured(int seat, ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
-            of(seat).configured(seat, chain, peers);
+        public void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {
+            of(replicaId).configured(replicaId, chain, peers);
         }
     }
 }

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
@@ -68,13 +68,14 @@ class ReconfigurationIT {
             }
         });
         underLoad(() -> {
-            for (int seat = 4; seat < largest; seat++) {
+            for (int replicaId = 4; replicaId < largest; replicaId++) {
                 Identity newcomer = Identities.generate();
-                authority.add(seat, newcomer.id(), "");
-                group.start(seat, newcomer);
-                assertEquals(seat + 1, authority.awaitVoting(seat).size().n());
+                authority.add(replicaId, newcomer.id(), "");
+                group.start(replicaId, newcomer);
+                assertEquals(
+                        replicaId + 1, authority.awaitVoting(replicaId).size().n());
             }
-            IntStream.range(0, largest - 4).forEach(seat -> authority.remove(seat, true));
+            IntStream.range(0, largest - 4).forEach(replicaId -> authority.remove(replicaId, true));
             assertTrue(Uninterruptibles.awaitUninterruptibly(retired, Duration.ofMinutes(2)));
         });
         assertEquals(
@@ -106,8 +107,8 @@ class ReconfigurationIT {
     @Test
     void aClientWithoutAPermitCanNeitherWriteNorRead() {
         authority.serve(ClientPolicy.LISTED);
-        assertTrue(client.execute("").is(HostStatus.CLIENT_NOT_PERMITTED));
-        assertTrue(client.read("").is(HostStatus.CLIENT_NOT_PERMITTED));
+        assertTrue(client.execute("").is(CoreStatus.CLIENT_NOT_PERMITTED));
+        assertTrue(client.read("").is(CoreStatus.CLIENT_NOT_PERMITTED));
         authority.permit(client.id());
         count();
     }

@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to make correct replicas decide differently, or to rewrite what was decided. */
@@ -30,15 +30,18 @@ class AgreementScenariosTest {
     @Test
     @Attack("S9")
     void anEquivocatingLeaderIsConvictedAndDividesNobody() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage.of(seed, 4).behaviours(0, Behaviour.EQUIVOCATOR).survives().convicts(0);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster.of(seed, 4)
+                    .behaviours(0, Behaviour.EQUIVOCATOR)
+                    .survives()
+                    .convicts(0);
         }
     }
 
     @Test
     @Attack("S9")
     void whoGotTheOtherProposalBeforeAPartitionExecutesWhatTheNextLeaderDecides() {
-        Stage stage = Stage.of(1, 4).behaviours(0, Behaviour.SILENT);
+        TestCluster stage = TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT);
         ByteString first = stage.rogues().envelope(0, 1, "to the first");
         ByteString second = stage.rogues().envelope(0, 1, "to the second");
         Slot slot = stage.slot(0, 1);
@@ -63,7 +66,7 @@ class AgreementScenariosTest {
     /** The test of the test: what more than f can do is seen, and convicts them. */
     @Test
     void moreThanFThatConspireDivideTheOthersAndThatIsSeen() {
-        Stage stage = Stage.of(1, 4).behaviours(0, Behaviour.SILENT).behaviours(1, Behaviour.SILENT);
+        TestCluster stage = TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT).behaviours(1, Behaviour.SILENT);
         Slot slot = stage.slot(0, 1);
         for (int victim = 2; victim < 4; victim++) {
             int to = victim;
@@ -80,12 +83,12 @@ class AgreementScenariosTest {
         assertTrue(stage.violations().stream().anyMatch(violation -> violation.startsWith("I1")), stage.toString());
     }
 
-    private static Message proposal(Stage stage, Slot slot, ByteString envelope) {
+    private static Message proposal(TestCluster stage, Slot slot, ByteString envelope) {
         Batch batch = Batch.of(List.of(envelope));
         return new Message.Propose(stage.signed(0, SignedKind.PROPOSE, slot, batch.digest()), batch);
     }
 
-    private static Message cast(Stage stage, int from, SignedKind kind, Slot slot, ByteString envelope) {
+    private static Message cast(TestCluster stage, int from, SignedKind kind, Slot slot, ByteString envelope) {
         return new Message.VoteMessage(
                 stage.signed(from, kind, slot, Batch.of(List.of(envelope)).digest()));
     }
@@ -95,7 +98,7 @@ class AgreementScenariosTest {
     void equivocationAroundEveryPartitionDividesNobody() {
         for (int victim = 0; victim < 4; victim++) {
             for (long at = 1_000; at < 12_000; at += 2_000) {
-                Stage.of(victim, 4)
+                TestCluster.of(victim, 4)
                         .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_STOP_DATA)
                         .cutOff(victim, at, at + 700_000)
                         .survives()
@@ -110,14 +113,14 @@ class AgreementScenariosTest {
     void certificatesOfOtherValuesInAStopDataChooseNothing() {
         long inStopDatas = 0;
         long inSyncs = 0;
-        for (int seed = 0; seed < 2 * Stage.seeds(SEEDS); seed++) {
-            Stage few = Stage.of(seed, 4)
+        for (int seed = 0; seed < 2 * TestCluster.seeds(SEEDS); seed++) {
+            TestCluster few = TestCluster.of(seed, 4)
                     .behaviours(2, Behaviour.FALSE_STOP_DATA, Behaviour.DOUBLE_VOTER)
                     .cutOff(0, 4_000, 600_000)
                     .survives();
             inStopDatas += few.behaviours()
                     .count(2, message -> message instanceof Message.StopData said && isFalse(few, said.data()));
-            Stage many = Stage.of(seed + 100, 7)
+            TestCluster many = TestCluster.of(seed + 100, 7)
                     .rough()
                     .behaviours(0, Behaviour.FALSE_STOP_DATA, Behaviour.SLOW_LEADER)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.FALSE_STOP_DATA)
@@ -134,7 +137,7 @@ class AgreementScenariosTest {
     }
 
     /** Whether a quorum has not signed what it shows as if one had. */
-    private static boolean isFalse(Stage stage, SignedStopData data) {
+    private static boolean isFalse(TestCluster stage, SignedStopData data) {
         try {
             return StopDataBodyProto.parseFrom(data.body()).getUndecidedList().stream()
                     .flatMap(shown -> MessageCodec.decodeCertificate(shown).stream())
@@ -151,7 +154,7 @@ class AgreementScenariosTest {
         int withDifferentSyncs = 0;
         for (int seed = 0; seed < 10; seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
-            Stage stage = Stage.of(seed, 4)
+            TestCluster stage = TestCluster.of(seed, 4)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)
                     .cutOff(0, 5_000, 400_000)
                     .survives();
@@ -169,16 +172,19 @@ class AgreementScenariosTest {
     @Test
     @Attack("S9")
     void whoVotesForTwoValuesIsConvicted() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage.of(seed, 4).behaviours(2, Behaviour.DOUBLE_VOTER).survives().convicts(2);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster.of(seed, 4)
+                    .behaviours(2, Behaviour.DOUBLE_VOTER)
+                    .survives()
+                    .convicts(2);
         }
     }
 
     @Test
     @Attack("S1")
     void trueVotesUnderFalseNamesConvictNobodyAndCountForNothing() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4)
                     .behaviours(1, Behaviour.IMPERSONATOR)
                     .survives()
                     .misbehaved(Behaviour.IMPERSONATOR);
@@ -189,12 +195,12 @@ class AgreementScenariosTest {
     @Test
     @Attack("S3")
     void aVoteWhoseSignatureIsInvalidForSomeDividesNobody() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage.of(seed, 4)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster.of(seed, 4)
                     .behaviours(0, Behaviour.INVALID_SIGNATURES)
                     .survives()
                     .misbehaved(Behaviour.INVALID_SIGNATURES);
-            Stage.of(seed, 4)
+            TestCluster.of(seed, 4)
                     .rough()
                     .behaviours(3, Behaviour.INVALID_SIGNATURES)
                     .survives()
@@ -211,17 +217,17 @@ class AgreementScenariosTest {
     @Attack("S9")
     void thirdsOfSevenAndTenThatConspireDivideNobody() {
         int convicted = 0;
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 7)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 7)
                     .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC)
                     .behaviours(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_STOP_DATA)
                     .survives();
             convicted += stage.accused().contains(0) ? 1 : 0;
         }
         assertTrue(
-                convicted > Stage.seeds(SEEDS) / 2,
+                convicted > TestCluster.seeds(SEEDS) / 2,
                 "expected the faulty replica to be reported in most runs, got " + convicted);
-        Stage.of(1, 10)
+        TestCluster.of(1, 10)
                 .rough()
                 .behaviours(0, Behaviour.EQUIVOCATOR)
                 .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER)

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.sim.Ambush;
 import org.kingcobra.sim.Ambush.Step;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.DiskOutcome;
 
 /** Leaders that crash at each step of the protocol: before a peer is told, when one is, and when all are. */
@@ -72,14 +72,14 @@ class CrashScenariosTest {
     private static void crash(Step step, int f, int copies, Optional<DiskOutcome> found) {
         int operations =
                 step == Step.CHECKPOINT || step == Step.STABLE ? 32 : 16; // enough for a checkpoint under each leader
-        Stage stage = new Stage(copies, new Stage.Size(3 * f + 1, 4, operations));
+        TestCluster stage = new TestCluster(copies, new TestCluster.Size(3 * f + 1, 4, operations));
         int first = step.isOfLeaderChange() ? 1 : 0;
         if (step.isOfLeaderChange()) {
             stage.cutOff(0, CUT_OFF_MICROS, REUNITED_MICROS);
         }
         List<Ambush> ambushes = new ArrayList<>();
-        for (int seat = first; seat < first + f; seat++) {
-            Ambush ambush = stage.ambush(seat, step, copies);
+        for (int replicaId = first; replicaId < first + f; replicaId++) {
+            Ambush ambush = stage.ambush(replicaId, step, copies);
             stage.afterAmbush(ambush, found);
             ambushes.add(ambush);
         }

@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.order.SignedKind;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Operations that nobody asked for, operations that come again, and bytes that are none. */
@@ -29,9 +29,11 @@ class ForgeryScenariosTest {
     @Test
     @Attack({"E1", "S1", "L2"})
     void anOperationThatNoClientSignedIsExecutedByNobodyAndConvictsTheLeaderThatProposedIt() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage =
-                    Stage.of(seed, 4).behaviours(0, Behaviour.FORGER).survives().convicts(0);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4)
+                    .behaviours(0, Behaviour.FORGER)
+                    .survives()
+                    .convicts(0);
             assertTrue(
                     stage.behaviours().evidence().stream().anyMatch(found -> found instanceof Evidence.ForgedEnvelope));
         }
@@ -40,7 +42,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack("S2")
     void anEnvelopeWithoutASignatureIsOrderedByNobody() throws InvalidProtocolBufferException {
-        Stage stage = Stage.of(1, 4);
+        TestCluster stage = TestCluster.of(1, 4);
         ByteString unsigned = SignedEnvelope.parseFrom(stage.rogues().envelope(0, 1, "unsigned")).toBuilder()
                 .clearSignature()
                 .build()
@@ -56,7 +58,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack("S3")
     void nobodySpeaksForAClientWithoutItsKey() throws InvalidProtocolBufferException {
-        Stage stage = Stage.of(2, 4);
+        TestCluster stage = TestCluster.of(2, 4);
         SignedEnvelope own = SignedEnvelope.parseFrom(stage.rogues().envelope(2, 1, "stolen"));
         SignedEnvelope another = SignedEnvelope.parseFrom(stage.rogues().envelope(1, 1, "stolen"));
         ByteString stolen =
@@ -71,10 +73,11 @@ class ForgeryScenariosTest {
     @Test
     @Attack("S4")
     void whatWasOrderedOnceAndIsProposedAgainExecutesNoSecondTime() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage few = Stage.of(seed, 4).behaviours(0, Behaviour.REPLAYER).survives();
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster few =
+                    TestCluster.of(seed, 4).behaviours(0, Behaviour.REPLAYER).survives();
             assertTrue(few.behaviours().count(0, message -> isProposedAgain(few, message)) > 0, "nothing came again");
-            Stage many = Stage.of(seed, 7)
+            TestCluster many = TestCluster.of(seed, 7)
                     .rough()
                     .behaviours(0, Behaviour.REPLAYER)
                     .behaviours(1, Behaviour.REPLAYER)
@@ -83,7 +86,7 @@ class ForgeryScenariosTest {
         }
     }
 
-    private static boolean isProposedAgain(Stage stage, Message message) {
+    private static boolean isProposedAgain(TestCluster stage, Message message) {
         return message instanceof Message.Propose propose
                 && propose.batch().envelopes().stream()
                         .anyMatch(envelope -> stage.behaviours()
@@ -93,7 +96,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack({"S4", "L11"})
     void aClientThatBeginsToCountAnewExecutesNothingASecondTime() {
-        Stage stage = Stage.of(3, 4);
+        TestCluster stage = TestCluster.of(3, 4);
         for (int incarnation = 0; incarnation < 5; incarnation++) {
             String words = incarnation == 0 ? "first incarnation" : "later incarnation " + incarnation;
             stage.at(
@@ -113,7 +116,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack("L7")
     void impossibleOperationNumbersAreTakenByNobody() {
-        Stage stage = Stage.of(4, 4);
+        TestCluster stage = TestCluster.of(4, 4);
         long[] numbers = {0, -1, -2, Long.MIN_VALUE, Long.MAX_VALUE};
         for (long number : numbers) {
             stage.at(5_000, () -> stage.rogues().request(stage.rogues().envelope(2, number, "number " + number)));
@@ -129,7 +132,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack("L13")
     void junkForTheHostItselfIsRefusedByAllAlike() {
-        Stage stage = Stage.of(5, 4);
+        TestCluster stage = TestCluster.of(5, 4);
         List<ByteString> sent = new ArrayList<>();
         List<ByteString> ofReplicas = new ArrayList<>();
         for (int length = 0; length < 40; length++) {
@@ -160,36 +163,36 @@ class ForgeryScenariosTest {
     @Test
     @Attack("L12")
     void aClientThatSpeaksLikeAReplicaIsNotHeard() {
-        Stage stage = Stage.of(6, 4);
+        TestCluster stage = TestCluster.of(6, 4);
         stage.at(5_000, () -> {
             stage.rogues().saysAsAReplica(0, new Message.Status(0, 7, true, 7, 7_000, 7_000));
-            for (int seat = 0; seat < 4; seat++) {
-                stage.rogues().saysAsAReplica(1, stop(stage, seat, 1));
+            for (int replicaId = 0; replicaId < 4; replicaId++) {
+                stage.rogues().saysAsAReplica(1, stop(stage, replicaId, 1));
             }
         });
         stage.survives();
         assertEquals(0, stage.regency(1), stage.toString());
-        Stage heard = Stage.of(6, 4);
-        heard.at(5_000, () -> List.of(2, 3).forEach(seat -> heard.say(seat, stop(heard, seat, 1))));
+        TestCluster heard = TestCluster.of(6, 4);
+        heard.at(5_000, () -> List.of(2, 3).forEach(replicaId -> heard.say(replicaId, stop(heard, replicaId, 1))));
         assertEquals(1, heard.runUntil(20_000).regency(1), "from replicas f+1 of the same are enough");
     }
 
-    private static Message stop(Stage stage, int seat, long regency) {
-        return new Message.Stop(stage.signed(seat, SignedKind.STOP, stage.slot(regency, 0), Digest.ZERO));
+    private static Message stop(TestCluster stage, int replicaId, long regency) {
+        return new Message.Stop(stage.signed(replicaId, SignedKind.STOP, stage.slot(regency, 0), Digest.ZERO));
     }
 
     @Test
     @Attack({"E2", "L1", "L4", "S11"})
     void bytesWithoutSenseFromALeaderOrAFollowerHaltNobody() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage leader = Stage.of(seed, 4).behaviours(0, Behaviour.GARBAGE);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster leader = TestCluster.of(seed, 4).behaviours(0, Behaviour.GARBAGE);
             servesAfterwards(leader);
             assertTrue(
                     leader.behaviours().count(0, ForgeryScenariosTest::isSenselessProposal) > 0, "no PROPOSE was odd");
-            Stage follower = Stage.of(seed, 4).behaviours(3, Behaviour.GARBAGE);
+            TestCluster follower = TestCluster.of(seed, 4).behaviours(3, Behaviour.GARBAGE);
             servesAfterwards(follower);
             assertTrue(follower.behaviours().count(3, ForgeryScenariosTest::isSenselessStop) > 0, "no STOP was odd");
-            Stage several = Stage.of(seed, 7)
+            TestCluster several = TestCluster.of(seed, 7)
                     .rough()
                     .behaviours(0, Behaviour.GARBAGE)
                     .behaviours(6, Behaviour.GARBAGE, Behaviour.MUTATOR);
@@ -198,7 +201,7 @@ class ForgeryScenariosTest {
         }
     }
 
-    private static void servesAfterwards(Stage stage) {
+    private static void servesAfterwards(TestCluster stage) {
         stage.at(LATER_MICROS, () -> stage.rogues().request(stage.rogues().envelope(0, 1, "afterwards")));
         stage.survives();
         assertEquals(1, stage.rogues().granted("afterwards"), stage::toString);
@@ -216,7 +219,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack({"E2", "L1"})
     void aLeaderThatSignsAMalformedProposalLosesItsRegencyAndNothingElse() {
-        Stage stage = Stage.of(9, 4);
+        TestCluster stage = TestCluster.of(9, 4);
         leavesALeaderThatProposes(Batch.of(List.of(ByteString.copyFromUtf8("no envelope"))), stage);
         assertEquals(Set.of(), stage.accused(), "bytes that are no envelope name no client");
     }
@@ -224,7 +227,7 @@ class ForgeryScenariosTest {
     @Test
     @Attack("L24")
     void stopsForRegenciesFarAwayMoveNobody() {
-        Stage stage = Stage.of(7, 4);
+        TestCluster stage = TestCluster.of(7, 4);
         for (long regency : new long[] {1, 2, 1_000, Long.MAX_VALUE - 1, Long.MAX_VALUE}) {
             stage.at(5_000, () -> stage.say(3, stop(stage, 3, regency)));
         }
@@ -236,12 +239,12 @@ class ForgeryScenariosTest {
     @Test
     @Attack("L2")
     void aBatchThatHoldsAnEnvelopeTwiceCostsItsLeaderTheRegency() {
-        Stage stage = Stage.of(8, 4);
+        TestCluster stage = TestCluster.of(8, 4);
         ByteString envelope = stage.rogues().envelope(0, 1, "twice");
         leavesALeaderThatProposes(Batch.of(List.of(envelope, envelope)), stage);
     }
 
-    private static void leavesALeaderThatProposes(Batch batch, Stage stage) {
+    private static void leavesALeaderThatProposes(Batch batch, TestCluster stage) {
         stage.behaviours(0, Behaviour.SILENT); // but for this
         stage.at(
                 1_000,
@@ -258,12 +261,13 @@ class ForgeryScenariosTest {
     @Attack("S12")
     void contentUnderAnotherDigestIsTakenByNobody() {
         long byFollowers = 0;
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage leader =
-                    Stage.of(seed, 4).behaviours(0, Behaviour.TWIN_PROPOSALS).survives();
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster leader = TestCluster.of(seed, 4)
+                    .behaviours(0, Behaviour.TWIN_PROPOSALS)
+                    .survives();
             assertTrue(
                     leader.behaviours().count(0, ForgeryScenariosTest::isOfOtherContent) > 0, "no batch was another");
-            Stage follower = Stage.of(seed, 4)
+            TestCluster follower = TestCluster.of(seed, 4)
                     .rough()
                     .behaviours(2, Behaviour.TWIN_PROPOSALS)
                     .survives();
@@ -280,8 +284,8 @@ class ForgeryScenariosTest {
     @Test
     @Attack("S10")
     void aClientBelievesNoFaultyReplicaHoweverManyAnswersItSends() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 7)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 7)
                     .behaviours(2, Behaviour.FALSE_REPLIES)
                     .behaviours(5, Behaviour.FALSE_REPLIES)
                     .survives();

@@ -15,7 +15,7 @@ import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to keep clients waiting. */
@@ -28,8 +28,8 @@ class LivenessScenariosTest {
     @Attack("L2")
     void aLeaderThatIsOfNoUseIsReplacedSoon(Behaviour behaviour) {
         int replaced = 0;
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4).behaviours(0, behaviour).run();
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4).behaviours(0, behaviour).run();
             assertTrue(stage.nowMicros() < SOON_MICROS, "it took " + stage.nowMicros() + " us: " + stage);
             stage.settle().holds().misbehaved(behaviour);
             replaced += stage.leader(1) != 0 ? 1 : 0;
@@ -40,8 +40,8 @@ class LivenessScenariosTest {
     @Test
     @Attack("L2")
     void aRowOfUselessLeadersIsReplaced() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 7)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 7)
                     .behaviours(0, Behaviour.SILENT_LEADER)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.CENSOR)
                     .survives();
@@ -53,10 +53,11 @@ class LivenessScenariosTest {
     @Attack("L23")
     @Tag("full")
     void aDeadReplicaDoesNotSlowClientsDown() {
-        Stage whole = new Stage(1, new Stage.Size(4, 4, 250)).survives();
-        Stage withoutOne = new Stage(1, new Stage.Size(4, 4, 250)).crash(3, 0).run();
+        TestCluster whole = new TestCluster(1, new TestCluster.Size(4, 4, 250)).survives();
+        TestCluster withoutOne =
+                new TestCluster(1, new TestCluster.Size(4, 4, 250)).crash(3, 0).run();
         assertTrue(
-                withoutOne.nowMicros() < 2 * (whole.nowMicros() - Stage.SETTLING_MICROS),
+                withoutOne.nowMicros() < 2 * (whole.nowMicros() - TestCluster.SETTLING_MICROS),
                 "with a dead replica " + withoutOne.nowMicros() + " us");
         withoutOne.settle().holds();
     }
@@ -70,7 +71,7 @@ class LivenessScenariosTest {
                 .withBatchesUpTo(16, 1 << 20)
                 .withPendingEnvelopesMax(32)
                 .withTimersMicros(200_000, 50_000, 500_000);
-        Stage stage = new Stage(1, Stage.Size.of(4), small);
+        TestCluster stage = new TestCluster(1, TestCluster.Size.of(4), small);
         AtomicInteger mostPending = new AtomicInteger();
         for (int number = 1; number <= 400; number++) {
             long operation = number;
@@ -86,8 +87,8 @@ class LivenessScenariosTest {
     @Test
     @Attack("L9")
     void aCopyOfAnOperationThatComesAfterItsExecutionMovesNoLeader() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4);
             for (int number = 1; number <= 10; number++) {
                 long operation = number;
                 long at = 5_000L * number;
@@ -108,7 +109,7 @@ class LivenessScenariosTest {
     @Test
     @Attack("L5")
     void aCrashOfTheLeaderWithNothingPendingIsNoticedByTheNextOperation() {
-        Stage stage = Stage.of(1, 4).run();
+        TestCluster stage = TestCluster.of(1, 4).run();
         stage.settle();
         stage.crash(0, stage.nowMicros() + 1);
         stage.at(
@@ -121,8 +122,8 @@ class LivenessScenariosTest {
     @Test
     @Attack("L9")
     void whoCameBackByAStateDoesNotWaitForWhatThatHoldsAlready() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = new Stage(seed, new Stage.Size(4, 4, 24));
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 4, 24));
             stage.reach(20_000, 2_000_000, (from, to) -> from >= 4 || to >= 4 || (from != 3 && to != 3));
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, () -> "it was given no state: " + stage);
@@ -133,11 +134,13 @@ class LivenessScenariosTest {
     @Test
     @Attack("L18")
     void aLeaderThatIsAsSlowAsItMayBeStillServes() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage idle = new Stage(seed, new Stage.Size(4, 1, 5)).behaviours(0, Behaviour.SLOW_LEADER);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster idle =
+                    new TestCluster(seed, new TestCluster.Size(4, 1, 5)).behaviours(0, Behaviour.SLOW_LEADER);
             assertEquals(
                     0, idle.survives().misbehaved(Behaviour.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
-            Stage busy = new Stage(seed, new Stage.Size(4, 8, 10)).behaviours(0, Behaviour.SLOW_LEADER);
+            TestCluster busy =
+                    new TestCluster(seed, new TestCluster.Size(4, 8, 10)).behaviours(0, Behaviour.SLOW_LEADER);
             assertEquals(1, busy.survives().regency(1), () -> "some waited for two of its batches: " + busy);
         }
     }
@@ -148,7 +151,7 @@ class LivenessScenariosTest {
         String replay = "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.3.20000:2000000:within.clock20000:"
                 + "byz,1,0-ever,FALSE_TIME+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
                 + "+pause,3,500000-1200000+links,0-ever,100,1000,10000,0,0";
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             SimReport report = Simulation.run(Scenario.parse(replay).withSeed(seed));
             assertEquals(List.of(), report.violations(), "seed " + seed);
             assertTrue(report.marks().has(Mark.TIME_AGREED));
@@ -159,8 +162,8 @@ class LivenessScenariosTest {
     @Test
     @Attack("L5")
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4)
                     .behaviours(2, Behaviour.FALSE_TIME)
                     .survives()
                     .misbehaved(Behaviour.FALSE_TIME);

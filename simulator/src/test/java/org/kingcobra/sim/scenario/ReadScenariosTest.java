@@ -11,7 +11,7 @@ import org.kingcobra.sim.Mark;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.SimReport;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Attempts to let clients read what is not so any more, or never was. */
@@ -27,7 +27,7 @@ class ReadScenariosTest {
     @ValueSource(strings = {"STALE", "FALSE_REPLIES"})
     @Attack("L18")
     void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behaviour) {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             SimReport report = run(FAULTY_AND_LAGGING.replace("STALE", behaviour), seed);
             assertTrue(report.marks().count(Mark.READ_FAST) >= 10, "fast reads of seed " + seed);
             assertTrue(
@@ -41,7 +41,7 @@ class ReadScenariosTest {
     void whoReadsIsAnsweredInOrderWhereNoQuorumAnswersOutsideIt() {
         String oneDeadOneCutOff = FAULTY_AND_LAGGING.replace("STALE", "SILENT").replace("oneway,", "part,");
         String parted = oneDeadOneCutOff.replace("0.1.2,3+", "0.1.2.4.5.6.7/3+");
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             assertTrue(run(parted, seed).marks().count(Mark.READ_IN_ORDER) > 0, "ordered reads of seed " + seed);
         }
     }

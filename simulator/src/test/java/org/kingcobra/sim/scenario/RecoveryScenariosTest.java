@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.Ambush;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 
 /** Replicas that come late, fall behind or come back, and donors that deceive them. */
@@ -27,10 +27,12 @@ class RecoveryScenariosTest {
     @Test
     @Attack({"E3", "L3"})
     void threeOfFourOrderWithoutTheFourthAndItJoinsLater() {
-        for (int seat = 0; seat < 4; seat++) {
-            Stage stage = Stage.of(seat, 4).cutOff(seat, 0, MINUTES_MICROS).run();
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            TestCluster stage = TestCluster.of(replicaId, 4)
+                    .cutOff(replicaId, 0, MINUTES_MICROS)
+                    .run();
             assertTrue(stage.nowMicros() < MINUTES_MICROS, "they waited for an absent replica: " + stage);
-            assertEquals(0, stage.executed(seat), () -> "it was not absent: " + stage);
+            assertEquals(0, stage.executed(replicaId), () -> "it was not absent: " + stage);
             stage.settleAt(MINUTES_MICROS).holds();
         }
     }
@@ -39,7 +41,7 @@ class RecoveryScenariosTest {
     @Attack("E7")
     void replicasThatStartOneAfterTheOtherInAnyOrderFindEachOther() {
         for (List<Integer> order : Collections2.orderedPermutations(List.of(0, 1, 2, 3))) {
-            Stage stage = Stage.of(order.hashCode(), 4);
+            TestCluster stage = TestCluster.of(order.hashCode(), 4);
             for (int place = 1; place < order.size(); place++) {
                 stage.startsAt(order.get(place), 150_000L * place);
             }
@@ -55,8 +57,9 @@ class RecoveryScenariosTest {
         long decisions = 0;
         for (int seed = 0; seed < 16; seed++) {
             int faulty = seed % 2; // donors are asked in turn: one that comes first is asked
-            Stage stage =
-                    Stage.of(seed, 4).behaviours(faulty, Behaviour.FALSE_STATE).cutOff(3, 2_000, 2_000_000);
+            TestCluster stage = TestCluster.of(seed, 4)
+                    .behaviours(faulty, Behaviour.FALSE_STATE)
+                    .cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
             assertTrue(stage.restored(3) > 0, "it was given no state: " + stage);
             hasGivenAManifest |=
@@ -73,8 +76,8 @@ class RecoveryScenariosTest {
     @Attack({"S6", "L15"})
     void aFalseStatusMisleadsNoNewcomer() {
         long behaviours = 0;
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4)
                     .behaviours(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
             stage.run().settleAt(2_000_000).holds();
@@ -93,20 +96,26 @@ class RecoveryScenariosTest {
     void aReplicaCatchesUpWithAGroupThatOutrunsItsLog() {
         List<Long> lags = LongStream.range(0, 6)
                 .mapToObj(seed -> {
-                    Stage stage = new Stage(seed, new Stage.Size(4, 4, 500)).cutOff(3, 2_000, 200_000);
+                    TestCluster stage =
+                            new TestCluster(seed, new TestCluster.Size(4, 4, 500)).cutOff(3, 2_000, 200_000);
                     stage.inOrder().run();
                     return stage.executed(0) - stage.executed(3);
                 })
                 .toList();
-        assertTrue(lags.stream().filter(lag -> lag <= Stage.SETTINGS.window()).count() >= 4, lags::toString);
+        assertTrue(
+                lags.stream()
+                                .filter(lag -> lag <= TestCluster.SETTINGS.window())
+                                .count()
+                        >= 4,
+                lags::toString);
         assertTrue(Collections.max(lags) < 150, lags::toString);
     }
 
     @Test
     @Attack("E8")
     void aReplicaCatchesUpWhileTheOthersGoOn() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = new Stage(seed, new Stage.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
             stage.runUntil(1_000_000);
             assertTrue(stage.restored(3) > 0, () -> "it was not behind: " + stage);
             assertTrue(stage.executed(3) > 200, "it stayed behind under load: " + stage);
@@ -117,7 +126,7 @@ class RecoveryScenariosTest {
     @Test
     @Attack("L17")
     void aReplicaThatWasAwayForMinutesCatchesUp() {
-        Stage stage = new Stage(1, new Stage.Size(4, 4, 250))
+        TestCluster stage = new TestCluster(1, new TestCluster.Size(4, 4, 250))
                 .cutOff(2, 10_000, MINUTES_MICROS)
                 .run();
         assertTrue(stage.executed(2) < stage.stable(0), () -> "it was not away: " + stage);
@@ -130,7 +139,8 @@ class RecoveryScenariosTest {
         TreeSet<Long> regencies = new TreeSet<>();
         for (long at = 1_000; at < 20_000; at += 2_000) {
             for (long length : new long[] {3_000, 150_000, 250_000, 700_000}) {
-                Stage stage = Stage.of(at, 4).cutOff(0, at, at + length).survives();
+                TestCluster stage =
+                        TestCluster.of(at, 4).cutOff(0, at, at + length).survives();
                 regencies.add(stage.regency(1));
             }
         }
@@ -143,7 +153,7 @@ class RecoveryScenariosTest {
     void aReplicaThatIsCutOffWhileTheLeaderChangesDoesNotStopTheGroup() {
         for (int away = 1; away < 4; away++) {
             for (long at = 150_000; at < 260_000; at += 10_000) {
-                Stage stage = Stage.of(at, 4)
+                TestCluster stage = TestCluster.of(at, 4)
                         .behaviours(0, Behaviour.SILENT_LEADER)
                         .cutOff(away, at, at + 80_000)
                         .survives();
@@ -155,8 +165,8 @@ class RecoveryScenariosTest {
     @Test
     @Attack("L8")
     void aReplicaThatHearsTheVotesBeforeTheProposalFetchesTheBatch() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = new Stage(seed, new Stage.Size(4, 1, 5)) // no checkpoint is reached
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 1, 5)) // no checkpoint is reached
                     .keepsBack(0, 3, Message.Propose.class::isInstance)
                     .survives();
             assertTrue(stage.hasFetchedABatch(3), "it was given none that it asked for: " + stage);
@@ -166,9 +176,12 @@ class RecoveryScenariosTest {
     @Test
     @Attack("L18")
     void aLeaderThatWithholdsFromALaggardBlocksNobody() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage.of(seed, 4).behaviours(0, Behaviour.WITHHOLDING).survives().misbehaved(Behaviour.WITHHOLDING);
-            Stage.of(seed, 4)
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster.of(seed, 4)
+                    .behaviours(0, Behaviour.WITHHOLDING)
+                    .survives()
+                    .misbehaved(Behaviour.WITHHOLDING);
+            TestCluster.of(seed, 4)
                     .rough()
                     .behaviours(0, Behaviour.WITHHOLDING, Behaviour.SELECTIVE)
                     .survives()
@@ -182,7 +195,7 @@ class RecoveryScenariosTest {
         // Replica 1 hears nothing while the others lock; of these the leader is gone before it decides. Two WRITEs are
         // left of
         // three, so that only STOPDATAs show the lock to replica 1, which leads the next regency.
-        Stage stage = Stage.of(5, 4).cutOff(1, 0, 100_000);
+        TestCluster stage = TestCluster.of(5, 4).cutOff(1, 0, 100_000);
         Ambush ambush = stage.ambush(0, Ambush.Step.ACCEPT, 0);
         stage.afterAmbush(ambush, Optional.empty()).survives();
         assertTrue(ambush.isSprung());
@@ -195,7 +208,7 @@ class RecoveryScenariosTest {
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
         for (int seed = 0; seed < 8; seed++) {
-            Stage stage = Stage.of(seed, 4)
+            TestCluster stage = TestCluster.of(seed, 4)
                     .rough()
                     .behaviours(2, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
@@ -215,15 +228,15 @@ class RecoveryScenariosTest {
     @Test
     @Attack("L22")
     void theLogEndsBehindEachCheckpointHoweverLongItRuns() {
-        Stage stage = new Stage(1, new Stage.Size(4, 4, 250)).survives();
-        assertTrue(stage.executed(0) - stage.stable(0) < Stage.SETTINGS.checkpointInterval(), stage.toString());
+        TestCluster stage = new TestCluster(1, new TestCluster.Size(4, 4, 250)).survives();
+        assertTrue(stage.executed(0) - stage.stable(0) < TestCluster.SETTINGS.checkpointInterval(), stage.toString());
         assertTrue(stage.diskBytes(0) < DISK_BYTES_MAX, "its files hold " + stage.diskBytes(0) + " bytes");
     }
 
     @Test
     @Attack("S6")
     void aStatusThatClaimsTheEndOfTimeChangesNothing() {
-        Stage stage = Stage.of(1, 4);
+        TestCluster stage = TestCluster.of(1, 4);
         stage.at(
                 5_000,
                 () -> stage.say(

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.Scenario;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.Stage;
+import org.kingcobra.sim.TestCluster;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
 
@@ -30,9 +30,9 @@ class RestartScenariosTest {
     void withoutAnyThirdTheOthersStartAndItComesWheneverItWants(int f) {
         int replicas = 3 * f + 1;
         for (int first = 0; first < replicas; first++) {
-            Stage stage = Stage.of(first, replicas);
-            for (int seat = first; seat < first + f; seat++) {
-                stage.startsAt(seat % replicas, LATER_MICROS);
+            TestCluster stage = TestCluster.of(first, replicas);
+            for (int replicaId = first; replicaId < first + f; replicaId++) {
+                stage.startsAt(replicaId % replicas, LATER_MICROS);
             }
             stage.run();
             assertTrue(stage.nowMicros() < LATER_MICROS, "they waited for absent replicas: " + stage);
@@ -47,8 +47,9 @@ class RestartScenariosTest {
             names = {"FULL"})
     @Attack("E8")
     void oneReplicaAfterTheOtherComesBackWithWhatItsDiskKept(DiskOutcome found) {
-        for (int seat = 0; seat < 4; seat++) {
-            Stage stage = Stage.of(seat, 4).crash(seat, 10_000).restart(seat, 100_000, found);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            TestCluster stage =
+                    TestCluster.of(replicaId, 4).crash(replicaId, 10_000).restart(replicaId, 100_000, found);
             stage.survives();
         }
     }
@@ -59,12 +60,13 @@ class RestartScenariosTest {
     @Tag("full")
     void aThirdThatLostItsDisksIsSeatedAnewAndVotesForNothingTwice(int f) {
         for (long at = 1_000; at < 40_000; at += 6_000) {
-            Stage stage = Stage.of(at, 3 * f + 1);
-            for (int seat = 0; seat < f; seat++) {
-                stage.crash(seat, at + 500L * seat).restart(seat, at + 20_000, DiskOutcome.LOST_DIRECTORY);
+            TestCluster stage = TestCluster.of(at, 3 * f + 1);
+            for (int replicaId = 0; replicaId < f; replicaId++) {
+                stage.crash(replicaId, at + 500L * replicaId)
+                        .restart(replicaId, at + 20_000, DiskOutcome.LOST_DIRECTORY);
             }
             stage.survives();
-            assertTrue(stage.isSeatedAnew(0), () -> "still without a seat: " + stage);
+            assertTrue(stage.hasRejoined(0), () -> "still without a seat: " + stage);
         }
     }
 
@@ -72,13 +74,13 @@ class RestartScenariosTest {
     @Attack({"E8", "E9"})
     void whoLostItsDiskTakesNoFaultyReplicasStateAndHoldsNothingAgainstHonestDonors() {
         long behaviours = 0;
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             // of seven: one that misbehaves, and one that has forgotten
-            Stage stage = Stage.of(seed, 7).behaviours(seed, Behaviour.FALSE_STATE);
+            TestCluster stage = TestCluster.of(seed, 7).behaviours(seed, Behaviour.FALSE_STATE);
             stage.crash(6, 30_000)
                     .restart(6, 60_000, DiskOutcome.LOST_DIRECTORY)
                     .survives();
-            assertTrue(stage.isSeatedAnew(6), () -> "still without a seat: " + stage);
+            assertTrue(stage.hasRejoined(6), () -> "still without a seat: " + stage);
             behaviours += stage.behaviours(Behaviour.FALSE_STATE);
         }
         assertTrue(behaviours > 0, "no faulty replica was asked for a state");
@@ -87,12 +89,12 @@ class RestartScenariosTest {
     @Test
     @Attack("L14")
     void theMembershipChangesAgainAndAgainUnderLoad() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = new Stage(seed, new Stage.Size(4, 4, 500)).runUntil(10_000);
-            for (int seat = 0; seat < 4; seat++) {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = new TestCluster(seed, new TestCluster.Size(4, 4, 500)).runUntil(10_000);
+            for (int replicaId = 0; replicaId < 4; replicaId++) {
                 long at = stage.nowMicros();
-                stage.crash(seat, at + 1_000).restart(seat, at + 5_000, DiskOutcome.LOST_DIRECTORY);
-                stage.settleFor(6_000).runUntilSeatedAnew(seat, LATER_MICROS);
+                stage.crash(replicaId, at + 1_000).restart(replicaId, at + 5_000, DiskOutcome.LOST_DIRECTORY);
+                stage.settleFor(6_000).runUntilRejoined(replicaId, LATER_MICROS);
             }
             assertTrue(stage.executedOperations(0) < 2_000, "nobody asked any more");
             stage.runOn().settle().holds();
@@ -105,9 +107,9 @@ class RestartScenariosTest {
     void theMembershipChangesWhileItsLeaderCrashes() {
         for (long delay = 0; delay < 60_000; delay += 2_000) {
             // of seven: one that has forgotten, and one that crashes for good while it is seated
-            Stage stage = Stage.of(delay, 7).crash(6, 5_000).restart(6, 10_000, DiskOutcome.LOST_DIRECTORY);
+            TestCluster stage = TestCluster.of(delay, 7).crash(6, 5_000).restart(6, 10_000, DiskOutcome.LOST_DIRECTORY);
             stage.crash(0, 10_000 + delay).survives();
-            assertTrue(stage.isSeatedAnew(6), () -> "still without a seat: " + stage);
+            assertTrue(stage.hasRejoined(6), () -> "still without a seat: " + stage);
         }
     }
 
@@ -117,10 +119,10 @@ class RestartScenariosTest {
     void aWholeGroupThatIsKilledLosesNothingThatAClientWasTold(int f) {
         int replicas = 3 * f + 1;
         for (long at = 1_000; at < 30_000; at += 1_700L * f) {
-            Stage stage = Stage.of(at, replicas);
-            for (int seat = 0; seat < replicas; seat++) {
-                DiskOutcome found = seat % 2 == 0 ? DiskOutcome.SYNCED_PREFIX : DiskOutcome.TORN;
-                stage.crash(seat, at).restart(seat, at + 50_000 + 7_000L * seat, found);
+            TestCluster stage = TestCluster.of(at, replicas);
+            for (int replicaId = 0; replicaId < replicas; replicaId++) {
+                DiskOutcome found = replicaId % 2 == 0 ? DiskOutcome.SYNCED_PREFIX : DiskOutcome.TORN;
+                stage.crash(replicaId, at).restart(replicaId, at + 50_000 + 7_000L * replicaId, found);
             }
             stage.survives();
         }
@@ -128,12 +130,12 @@ class RestartScenariosTest {
 
     @Test
     void aWholeGroupThatIsKilledAgainAndAgainLosesNothingThatAClientWasTold() {
-        for (int seed = 0; seed < 2 * Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4).rough();
+        for (int seed = 0; seed < 2 * TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4).rough();
             for (int kill = 0; kill < 5; kill++) {
-                for (int seat = 0; seat < 4; seat++) {
+                for (int replicaId = 0; replicaId < 4; replicaId++) {
                     long at = 8_000 + kill * (250_000L + 30_000L * seed);
-                    stage.crash(seat, at).restart(seat, at + 10_000, DiskOutcome.TORN);
+                    stage.crash(replicaId, at).restart(replicaId, at + 10_000, DiskOutcome.TORN);
                 }
             }
             stage.survives();
@@ -142,11 +144,11 @@ class RestartScenariosTest {
 
     @Test
     void whatAllWereToldOfIsThereAfterTheGroupWasKilledAtRest() {
-        Stage stage = Stage.of(1, 4).survives();
+        TestCluster stage = TestCluster.of(1, 4).survives();
         long executed = stage.executed(0);
-        for (int seat = 0; seat < 4; seat++) {
-            stage.crash(seat, stage.nowMicros() + 1)
-                    .restart(seat, stage.nowMicros() + 1_000, DiskOutcome.SYNCED_PREFIX);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            stage.crash(replicaId, stage.nowMicros() + 1)
+                    .restart(replicaId, stage.nowMicros() + 1_000, DiskOutcome.SYNCED_PREFIX);
         }
         stage.settleFor(1_000_000).holds();
         assertTrue(stage.executed(3) >= executed, () -> "less than before: " + stage);
@@ -155,12 +157,13 @@ class RestartScenariosTest {
     @Test
     @Attack("L20")
     void damageToTheStateOfOneReplicaIsNoticedAndRepairedAndNobodyIsConvicted() {
-        for (int seat = 0; seat < 4; seat++) {
-            Stage stage = Stage.of(seat, 4).damage(seat, 5_000).survives();
-            int other = (seat + 1) % 4;
-            assertTrue(stage.states().differences(seat, other) > 0, "the damage was none");
-            assertTrue(stage.restored(seat) > 0, () -> "it was not repaired: " + stage);
-            assertTrue(stage.states().areEqual(seat, other), () -> "it was repaired badly: " + stage);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            TestCluster stage =
+                    TestCluster.of(replicaId, 4).damage(replicaId, 5_000).survives();
+            int other = (replicaId + 1) % 4;
+            assertTrue(stage.states().differences(replicaId, other) > 0, "the damage was none");
+            assertTrue(stage.restored(replicaId) > 0, () -> "it was not repaired: " + stage);
+            assertTrue(stage.states().areEqual(replicaId, other), () -> "it was repaired badly: " + stage);
             assertEquals(Set.of(), stage.accused());
         }
     }
@@ -169,9 +172,10 @@ class RestartScenariosTest {
     @Attack("L17")
     @Tag("full")
     void aReplicaThatStandsStillForMinutesUnderLoadCatchesUp() {
-        for (int seat = 0; seat < 4; seat++) {
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
             long minutes = 300_000_000L;
-            Stage stage = new Stage(seat, new Stage.Size(4, 4, 250)).pause(seat, 10_000, minutes);
+            TestCluster stage =
+                    new TestCluster(replicaId, new TestCluster.Size(4, 4, 250)).pause(replicaId, 10_000, minutes);
             stage.run();
             assertTrue(stage.nowMicros() < minutes, () -> "they waited for it: " + stage);
             stage.settleAt(minutes).holds();
@@ -181,14 +185,14 @@ class RestartScenariosTest {
     @Test
     @Attack("L5")
     void localClocksThatRunWrongByHalfMoveNoLeaderThatIsOfUse() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4);
-            for (int seat = 0; seat < 4; seat++) {
-                stage.skew(seat, 0, seat % 2 == 0 ? 500_000 : -500_000, 3_600_000_000L * seat);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4);
+            for (int replicaId = 0; replicaId < 4; replicaId++) {
+                stage.skew(replicaId, 0, replicaId % 2 == 0 ? 500_000 : -500_000, 3_600_000_000L * replicaId);
             }
             stage.survives();
-            for (int seat = 0; seat < 4; seat++) {
-                assertFalse(stage.hasStopped(seat), stage.toString());
+            for (int replicaId = 0; replicaId < 4; replicaId++) {
+                assertFalse(stage.hasStopped(replicaId), stage.toString());
             }
         }
     }
@@ -197,19 +201,19 @@ class RestartScenariosTest {
     @Attack("L5")
     void aClockThatJumpsAnHourUnderLoadMovesNoOthersLeader() {
         for (int follower = 1; follower < 4; follower++) {
-            Stage stage = Stage.of(follower, 4)
+            TestCluster stage = TestCluster.of(follower, 4)
                     .skew(follower, 10_000, 0, 3_600_000_000L)
                     .survives();
             assertFalse(stage.hasStopped(0), stage.toString());
         }
-        Stage.of(0, 4).skew(0, 10_000, 0, 3_600_000_000L).survives(); // the leader gives way
+        TestCluster.of(0, 4).skew(0, 10_000, 0, 3_600_000_000L).survives(); // the leader gives way
     }
 
     @Test
     @Attack("L5")
     void aLeaderThatCrashesIsReplacedWhateverLocalClocksShow() {
-        for (int seed = 0; seed < Stage.seeds(SEEDS); seed++) {
-            Stage stage = Stage.of(seed, 4).crash(0, 10_000);
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+            TestCluster stage = TestCluster.of(seed, 4).crash(0, 10_000);
             stage.skew(1, 0, 900_000, 0).skew(2, 5_000, -900_000, 7_000_000).skew(3, 15_000, 0, 86_400_000_000L);
             stage.survives();
         }

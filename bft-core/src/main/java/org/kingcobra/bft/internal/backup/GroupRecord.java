@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.wire.GroupRecordProto;
 import org.kingcobra.bft.internal.wire.RulesProto;
 import org.kingcobra.bft.internal.wire.ServiceRecordProto;
@@ -87,8 +87,8 @@ public record GroupRecord(
     }
 
     /** The part of a group's rules that decides what a batch executes. */
-    public static HostRules hostRules(GroupConfig.Rules rules) {
-        return new HostRules(
+    public static ExecutionLimits hostRules(GroupConfig.Rules rules) {
+        return new ExecutionLimits(
                 rules.window(),
                 rules.checkpointInterval(),
                 rules.clientsMax(),

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.LogSalvage;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
@@ -63,7 +63,7 @@ public final class StoredGroup {
      * @param configuration the oldest one whose keys it rests on: that of its checkpoint
      * @param differingSequence the first batch after which the mounts gave another chain head than the files name
      */
-    public record Restored(ReplicaHost host, Path source, long configuration, OptionalLong differingSequence) {}
+    public record Restored(BatchExecutor host, Path source, long configuration, OptionalLong differingSequence) {}
 
     private final Path path;
 
@@ -276,7 +276,7 @@ public final class StoredGroup {
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(way.history());
         // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a
         // difference.
-        ReplicaHost host = ReplicaHost.upgradable(
+        BatchExecutor host = BatchExecutor.upgradable(
                         genesis,
                         new EnvelopeCheck(
                                 genesis.groupId(),

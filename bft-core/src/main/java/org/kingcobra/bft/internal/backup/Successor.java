@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.Storage;
@@ -29,11 +29,11 @@ import org.kingcobra.bft.state.StateImage;
  */
 public final class Successor {
     private final GroupRecord group;
-    private final ReplicaHost old;
+    private final BatchExecutor old;
     private final Recovered.Snapshot first;
 
     /** The replicas' identities are those of the new genesis, in its order. */
-    public Successor(ReplicaHost old, GroupRecord group, List<Identity> replicas) {
+    public Successor(BatchExecutor old, GroupRecord group, List<Identity> replicas) {
         this.group = group;
         this.old = old;
         // Sequences go on, because services have stored them. The gap keeps new operation numbers above the old ones.

@@ -79,7 +79,7 @@ final class Backoff<C> {
             answers = 0;
             window = Math.max(1, window / 2);
             StringJoiner reasons = new StringJoiner("; ");
-            byReplica.forEach((seat, each) -> reasons.add("replica " + seat + ": " + each.reason));
+            byReplica.forEach((replicaId, each) -> reasons.add("replica " + replicaId + ": " + each.reason));
             effects.accept(
                     new ClientEffect.Overloaded<>(CharMatcher.javaIsoControl().removeFrom(reasons.toString())));
         }

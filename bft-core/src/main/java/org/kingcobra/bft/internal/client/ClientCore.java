@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -574,7 +574,7 @@ public final class ClientCore<C> {
                 .orElse(List.of());
         boolean hasExpired = false;
         for (Reply reply : replies) {
-            hasExpired |= reply.is(HostStatus.EXPIRED);
+            hasExpired |= reply.is(CoreStatus.EXPIRED);
         }
         sent.finish(envelope, replies, hasExpired);
         backoff.answered(envelope);

@@ -6,7 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -73,7 +73,7 @@ public record EnvelopeAnswer(ByteString client, long instance, long firstOperati
         ImmutableList.Builder<Reply> settled = ImmutableList.builderWithExpectedSize(results.size());
         for (OperationResult result : results) {
             Reply reply = new Reply(result.getEffective(), result.getStatus(), result.getResult());
-            if (reply.is(HostStatus.AHEAD)) {
+            if (reply.is(CoreStatus.AHEAD)) {
                 return settled.build();
             }
             settled.add(reply);
@@ -101,7 +101,7 @@ public record EnvelopeAnswer(ByteString client, long instance, long firstOperati
     }
 
     private static boolean isForGood(Reply reply) {
-        return !reply.is(HostStatus.EXPIRED) && !reply.is(HostStatus.RESULT_FORGOTTEN);
+        return !reply.is(CoreStatus.EXPIRED) && !reply.is(CoreStatus.RESULT_FORGOTTEN);
     }
 
     /** Whether it says nothing but that all must be asked again. */

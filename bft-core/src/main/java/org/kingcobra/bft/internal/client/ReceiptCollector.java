@@ -20,13 +20,13 @@ import org.kingcobra.bft.model.Digest;
  * A correct replica executes the operation once and so has one such answer. One answer a seat is kept. Pure.
  */
 final class ReceiptCollector<C> {
-    private record Signed(int seat, BatchEntry entry, Attestation batch, CoseReceipt receipt) {}
+    private record Signed(int replicaId, BatchEntry entry, Attestation batch, CoseReceipt receipt) {}
 
     private final ByteString envelope;
     private final Digest digest;
     private final C caller;
     private final ClientCore.ClientIo<C> io;
-    private final Map<Integer, Signed> bySeat = new TreeMap<>();
+    private final Map<Integer, Signed> byReplica = new TreeMap<>();
     private int signers;
 
     ReceiptCollector(ByteString envelope, C caller, ClientCore.ClientIo<C> io) {
@@ -46,16 +46,17 @@ final class ReceiptCollector<C> {
     }
 
     /** Takes any answer of a replica, and returns the receipt's parts if a quorum now agrees with it. */
-    Optional<ClientEffect<C>> add(int seat, SignedReply reply, EnvelopeAnswer answer) {
+    Optional<ClientEffect<C>> add(int replicaId, SignedReply reply, EnvelopeAnswer answer) {
         Configuration keys = io.configuration();
-        Optional<Signed> signed = answer.replies().size() == 1 ? read(seat, reply, keys) : Optional.empty();
+        Optional<Signed> signed = answer.replies().size() == 1 ? read(replicaId, reply, keys) : Optional.empty();
         if (signed.isEmpty()) {
             return Optional.empty();
         }
         Signed news = signed.get();
-        bySeat.put(seat, news);
-        List<CoseReceipt> agreeing = bySeat.values().stream()
-                .filter(other -> keys.votes(other.seat) && keys.seatOf(other.receipt.signer()) == other.seat)
+        byReplica.put(replicaId, news);
+        List<CoseReceipt> agreeing = byReplica.values().stream()
+                .filter(other ->
+                        keys.votes(other.replicaId) && keys.replicaIdOf(other.receipt.signer()) == other.replicaId)
                 .filter(other -> other.entry.equals(news.entry) && other.batch.equals(news.batch))
                 .map(Signed::receipt)
                 .toList();
@@ -68,12 +69,12 @@ final class ReceiptCollector<C> {
                 caller, result, news.entry.sequence(), CoseReceipt.fileParts(envelope, news.entry, agreeing)));
     }
 
-    private Optional<Signed> read(int seat, SignedReply reply, Configuration keys) {
-        boolean counts = keys.votes(seat)
+    private Optional<Signed> read(int replicaId, SignedReply reply, Configuration keys) {
+        boolean counts = keys.votes(replicaId)
                 && reply.getRequest().equals(digest.bytes())
                 && io.verify(reply)
                         .toOptional()
-                        .filter(verified -> verified.replica() == seat)
+                        .filter(verified -> verified.replica() == replicaId)
                         .isPresent();
         if (!counts) {
             return Optional.empty();
@@ -82,8 +83,8 @@ final class ReceiptCollector<C> {
             Attestation batch = SignedReplies.attestationOf(reply).toBuilder()
                     .clearReplica()
                     .build();
-            CoseReceipt receipt = CoseReceipt.of(keys.key(seat).orElseThrow(), batch, reply);
-            return Optional.of(new Signed(seat, SignedReplies.entry(batch, reply), batch, receipt));
+            CoseReceipt receipt = CoseReceipt.of(keys.key(replicaId).orElseThrow(), batch, reply);
+            return Optional.of(new Signed(replicaId, SignedReplies.entry(batch, reply), batch, receipt));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("expected an attestation in a verified reply", e);
         }

@@ -165,7 +165,7 @@ public final class ReplyCollector {
     private void follow() {
         Configuration next = newest.get();
         if (next.number() != configuration.number()) {
-            answers.forget(seat -> !next.sharesVoter(configuration, seat));
+            answers.forget(replicaId -> !next.sharesVoter(configuration, replicaId));
             configuration = next;
             size = next.size();
             contradictions.size = size;

@@ -45,8 +45,8 @@ public record AgreedTime(List<Long> latestMicros, long nowMicros) {
     AgreedTime reconfigured(Configuration from, Configuration to) {
         return new AgreedTime(
                 to.voters().stream()
-                        .map(seat -> to.sharesVoter(from, seat)
-                                ? latestMicros.get(from.voters().indexOf(seat))
+                        .map(replicaId -> to.sharesVoter(from, replicaId)
+                                ? latestMicros.get(from.voters().indexOf(replicaId))
                                 : Long.valueOf(NONE))
                         .toList(),
                 nowMicros);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.ApprovalsState;
@@ -76,10 +76,10 @@ final class Approvals {
     Reply approve(Ordered ordered, AuthorityCommandProto command, Supplier<Reply> effect) {
         Configuration newest = configurations.chain().newest();
         if (!newest.isAuthorityKey(ordered.client())) {
-            return Reply.refused(HostStatus.NOT_THE_AUTHORITY);
+            return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
         } else if (command.getConfiguration() != newest.number()) {
             return Reply.refused(
-                    HostStatus.CONFIGURATION_CHANGED,
+                    CoreStatus.CONFIGURATION_CHANGED,
                     "the command is for configuration " + command.getConfiguration() + ", and the newest is "
                             + newest.number());
         }
@@ -114,12 +114,12 @@ final class Approvals {
         List<Approval> approvals = new ArrayList<>(without(ordered.client(), command));
         if (approvals.size() >= OPEN_PER_KEY_MAX) {
             return Reply.refused(
-                    HostStatus.RECONFIGURATION_REFUSED,
+                    CoreStatus.RECONFIGURATION_REFUSED,
                     "this key has " + OPEN_PER_KEY_MAX + " open approvals: have them completed, or retract them");
         }
         approvals.add(new Approval(command, ordered.agreedTimeMicros()));
         store(ordered.client(), approvals);
-        return Reply.ended(HostStatus.APPROVAL_RECORDED, ByteString.copyFromUtf8(progress));
+        return Reply.ended(CoreStatus.APPROVAL_RECORDED, ByteString.copyFromUtf8(progress));
     }
 
     /** Afterwards only keys of the newest authority have an entry, which bounds the map. */

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
@@ -28,8 +28,8 @@ import org.kingcobra.bft.state.WorkMeter;
 
 /** One batch on its way: the answers so far and the digest of what was executed. */
 final class BatchExecution {
-    private final ReplicaHost.Parts parts;
-    private final ReplicaHost.OperationListener listener;
+    private final BatchExecutor.Parts parts;
+    private final BatchExecutor.OperationListener listener;
     private final long sequence;
     private final Digest.Hasher executed;
     private final List<Execution.Answer> answers = new ArrayList<>();
@@ -39,7 +39,8 @@ final class BatchExecution {
     private int commandIndex;
     private long answerBytes;
 
-    BatchExecution(ReplicaHost.Parts parts, long sequence, Digest chainHead, ReplicaHost.OperationListener listener) {
+    BatchExecution(
+            BatchExecutor.Parts parts, long sequence, Digest chainHead, BatchExecutor.OperationListener listener) {
         this.listener = listener;
         this.parts = parts;
         this.sequence = sequence;
@@ -54,7 +55,7 @@ final class BatchExecution {
     }
 
     private void execute(Envelope envelope) {
-        ClientWindows windows = parts.state().clients;
+        ClientTable windows = parts.state().clients;
         if (windows.hasExpiredWithoutWindow(envelope)) {
             // A replayed envelope takes no place from a running instance.
             answer(envelope, windows.answerToSpent(envelope), ByteString.EMPTY);
@@ -73,10 +74,10 @@ final class BatchExecution {
 
     private void execute(Envelope envelope, ClientWindow window) {
         WorkShares.Share share = shares.of(envelope.client());
-        boolean isReplica = parts.state().configurations.at(sequence).seatOf(envelope.client()) >= 0;
+        boolean isReplica = parts.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
         IntFunction<Reply> ofClient = parts.permits(envelope.client())
                 ? index -> reported(envelope, index, run(envelope, index, share))
-                : index -> Reply.refused(HostStatus.CLIENT_NOT_PERMITTED);
+                : index -> Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
         EnvelopeExecution execution = new EnvelopeExecution(
                 envelope,
                 window,
@@ -88,7 +89,7 @@ final class BatchExecution {
         long stepsBefore = shares.left;
         List<Reply> replies = execution.replies(this::hasRoomAfter);
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
-                && replies.get(replies.size() - 1).is(HostStatus.AHEAD);
+                && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
         workDone.add(new EnvelopeWork(
                 envelope.digest(),
                 envelope.client(),
@@ -135,7 +136,7 @@ final class BatchExecution {
         long spent = ServiceFailure.isError(reply) ? steps : steps - work.stepsLeft();
         share.spent(payloadBytes, spent);
         return EnvelopeExecution.isPutOff(reply) && WorkShares.isWhole(steps, payloadBytes)
-                ? Reply.refused(HostStatus.TOO_MUCH_WORK)
+                ? Reply.refused(CoreStatus.TOO_MUCH_WORK)
                 : reply;
     }
 
@@ -224,8 +225,8 @@ final class BatchExecution {
         for (int position = 0; position < parts.services().count(); position++) {
             Transition told = tellTime(command, position);
             publications.addAll(told.publications());
-            if (told.reply().is(HostStatus.SERVICE_FAILED)) {
-                reply = Reply.ended(HostStatus.SERVICE_FAILED, told.reply().result());
+            if (told.reply().is(CoreStatus.SERVICE_FAILED)) {
+                reply = Reply.ended(CoreStatus.SERVICE_FAILED, told.reply().result());
             }
         }
         return new Transition(reply, publications);
@@ -262,7 +263,7 @@ final class BatchExecution {
                         reply.effective(),
                         reply.status(),
                         ByteString.copyFrom(reply.result().asReadOnlyByteBuffer()))
-                : Reply.refused(HostStatus.RESULT_TOO_LARGE);
+                : Reply.refused(CoreStatus.RESULT_TOO_LARGE);
     }
 
     private void publish(CommandContext.Publication publication) {

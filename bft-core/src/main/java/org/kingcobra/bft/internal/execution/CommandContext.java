@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Dispatcher;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
@@ -55,7 +55,7 @@ final class CommandContext {
     /** Calls between typed services may form a cycle. This limit ends it before any replica's stack does. */
     private static final int CALL_DEPTH_MAX = 16;
 
-    private final ReplicaHost.Parts parts;
+    private final BatchExecutor.Parts parts;
     private final MountedServices services;
     private final WorkMeter work;
     private final Configurations configurations;
@@ -66,7 +66,7 @@ final class CommandContext {
     private int callDepth;
     private boolean isUndoable = true;
 
-    CommandContext(ReplicaHost.Parts parts, Ordered command) {
+    CommandContext(BatchExecutor.Parts parts, Ordered command) {
         this.parts = parts;
         this.services = parts.services();
         this.work = parts.journal().work();
@@ -241,7 +241,7 @@ final class CommandContext {
             if (route.refusal().isPresent()) {
                 return route.refusal().get();
             } else if (route.request().isEmpty() && route.position() >= position) {
-                return Reply.refused(HostStatus.UNKNOWN_SERVICE);
+                return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
             }
             Ordered inner = new Ordered(
                     command.sequence(),

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -16,9 +16,9 @@ import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.membership.AuthorityCommands.Seating;
+import org.kingcobra.bft.membership.AuthorityCommands.MembershipStatus;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.ClientId;
@@ -36,7 +36,7 @@ import org.kingcobra.bft.state.StateSpace;
  */
 final class Configurations {
     private final Genesis genesis;
-    private final HostRules rules;
+    private final ExecutionLimits rules;
     private final ReplicatedCell<Memberships> memberships;
 
     /** By number, from 1. The last may be a proposal, which no membership names yet, and which may hold consents. */
@@ -45,7 +45,7 @@ final class Configurations {
     /** A cache of the complete links. */
     private ConfigurationChain chain;
 
-    Configurations(Genesis genesis, StateSpace space, ReplicatedCell<Memberships> memberships, HostRules rules) {
+    Configurations(Genesis genesis, StateSpace space, ReplicatedCell<Memberships> memberships, ExecutionLimits rules) {
         this.genesis = genesis;
         this.rules = rules;
         this.memberships = memberships;
@@ -113,9 +113,9 @@ final class Configurations {
     /** Drops a standby's proposal that lacks consent, unless the voter that it removes is still convicted. */
     void withdrawTakeOverUnless(Predicate<ClientId> isConvicted) {
         if (isOpenTakeOver()
-                && chain.newest().seats().values().stream()
-                        .map(SeatHolder::key)
-                        .filter(key -> proposal().configuration().seatOf(key) < 0)
+                && chain.newest().members().values().stream()
+                        .map(Member::key)
+                        .filter(key -> proposal().configuration().replicaIdOf(key) < 0)
                         .noneMatch(isConvicted)) {
             links.remove(proposal().configuration().number());
         }
@@ -138,9 +138,9 @@ final class Configurations {
         return chain.numbered(before.number() + 1).flatMap(before::standbyThatVotesIn);
     }
 
-    private boolean isReplaced(int seat) {
-        Optional<ClientId> next = proposal().configuration().key(seat);
-        return next.isPresent() && !next.equals(chain.newest().key(seat));
+    private boolean isReplaced(int replicaId) {
+        Optional<ClientId> next = proposal().configuration().key(replicaId);
+        return next.isPresent() && !next.equals(chain.newest().key(replicaId));
     }
 
     /** A consent is the bare statement, which is shorter than a signature. */
@@ -151,22 +151,22 @@ final class Configurations {
 
     /** The proposal, if it lacks the consent or the signature of this voter. */
     Optional<Configuration> toEndorse(ClientId voter) {
-        int seat = isProposed() ? chain.newest().seatOf(voter) : -1;
-        if (!chain.newest().votes(seat)) {
+        int replicaId = isProposed() ? chain.newest().replicaIdOf(voter) : -1;
+        if (!chain.newest().votes(replicaId)) {
             return Optional.empty();
         }
         boolean isDone = lacksConsent()
-                ? isReplaced(seat) || proposal().signatures().containsKey(seat)
-                : withoutConsents(proposal()).signatures().containsKey(seat);
+                ? isReplaced(replicaId) || proposal().signatures().containsKey(replicaId)
+                : withoutConsents(proposal()).signatures().containsKey(replicaId);
         return isDone ? Optional.empty() : Optional.of(proposal().configuration());
     }
 
-    ByteString seating(long sequence) {
+    ByteString membershipStatus(long sequence) {
         Configuration current = at(sequence);
-        List<Integer> vacant = current.seats().keySet().stream()
+        List<Integer> vacant = current.members().keySet().stream()
                 .filter(memberships.get().at(sequence)::isVacant)
                 .toList();
-        return Seating.CODEC.encode(new Seating(current, vacant));
+        return MembershipStatus.CODEC.encode(new MembershipStatus(current, vacant));
     }
 
     /** On the authority's command about a seat. */
@@ -203,14 +203,14 @@ final class Configurations {
      */
     private Reply propose(UnaryOperator<Configuration> change, boolean mayLowerF) {
         if (isProposed() && !isOpenTakeOver()) {
-            return Reply.refused(HostStatus.RECONFIGURATION_UNDER_WAY);
+            return Reply.refused(CoreStatus.RECONFIGURATION_UNDER_WAY);
         }
         Configuration next;
         try {
             next = change.apply(chain.newest());
             checkQuorum(chain.newest(), next, mayLowerF);
         } catch (IllegalArgumentException e) { // Each message is our own, so it is equal at all replicas.
-            return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, String.valueOf(e.getMessage()));
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, String.valueOf(e.getMessage()));
         }
         links.put(next.number(), ChainLink.unsigned(next));
         return Reply.done(Codec.LONG.encode(next.number()));
@@ -218,35 +218,36 @@ final class Configurations {
 
     private Reply withdraw() {
         if (!lacksConsent()) {
-            return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "no replacement waits for consent");
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "no replacement waits for consent");
         }
         links.remove(proposal().configuration().number());
         return Reply.DONE;
     }
 
     private Configuration changed(Configuration now, ReconfigureProto change) {
-        int seat = change.getSeat();
+        int replicaId = change.getReplicaId();
         String address = change.getAddress();
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
-            checkArgument(now.holder(seat).isEmpty(), "seat %s is taken: replace it, or choose a free one", seat);
-            return now.with(seat, new SeatHolder(unusedKey(change), address, /* votes= */ false, isStandby));
+            checkArgument(
+                    now.holder(replicaId).isEmpty(), "seat %s is taken: replace it, or choose a free one", replicaId);
+            return now.with(replicaId, new Member(unusedKey(change), address, /* votes= */ false, isStandby));
         }
-        checkArgument(now.holder(seat).isPresent(), "the group has no seat %s", seat);
-        SeatHolder old = now.holder(seat).orElseThrow();
+        checkArgument(now.holder(replicaId).isPresent(), "the group has no seat %s", replicaId);
+        Member old = now.holder(replicaId).orElseThrow();
         return switch (change.getKind()) {
-            case REMOVE -> now.without(seat);
+            case REMOVE -> now.without(replicaId);
             case REPLACE ->
                 now.with(
-                        seat,
-                        new SeatHolder(
+                        replicaId,
+                        new Member(
                                 unusedKey(change),
                                 address.isEmpty() ? old.address() : address,
                                 old.votes(),
                                 old.isStandby()));
             case MOVE -> {
                 checkArgument(!address.isEmpty(), "expected an address to move to");
-                yield now.with(seat, new SeatHolder(old.key(), address, old.votes(), old.isStandby()));
+                yield now.with(replicaId, new Member(old.key(), address, old.votes(), old.isStandby()));
             }
             default -> throw new IllegalArgumentException("expected add, remove, replace or move");
         };
@@ -270,8 +271,8 @@ final class Configurations {
                 next.size().f(),
                 now.size().f());
         long seated = next.voters().stream()
-                .filter(seat ->
-                        next.sharesVoter(now, seat) && !memberships.get().last().isVacant(seat))
+                .filter(replicaId -> next.sharesVoter(now, replicaId)
+                        && !memberships.get().last().isVacant(replicaId))
                 .count();
         checkArgument(
                 seated >= next.size().quorum(),
@@ -281,10 +282,10 @@ final class Configurations {
     }
 
     /** On an accepted REJOIN, if the seat holds a learner: propose that it votes. */
-    void promote(int seat) {
-        SeatHolder holder = chain.newest().holder(seat).orElseThrow();
+    void promote(int replicaId) {
+        Member holder = chain.newest().holder(replicaId).orElseThrow();
         if (!holder.votes() && !holder.isStandby()) {
-            Configuration next = chain.newest().with(seat, new SeatHolder(holder.key(), holder.address(), true));
+            Configuration next = chain.newest().with(replicaId, new Member(holder.key(), holder.address(), true));
             links.put(next.number(), ChainLink.unsigned(next));
         }
     }
@@ -299,13 +300,13 @@ final class Configurations {
                                 ? signature.equals(statement.bytes())
                                 : signatures.verify(command.client(), statement, signature))
                         .isEmpty()) {
-            return Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "no proposal lacks this endorsement");
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "no proposal lacks this endorsement");
         }
-        ChainLink link = proposal().endorsedBy(now.seatOf(command.client()), signature);
+        ChainLink link = proposal().endorsedBy(now.replicaIdOf(command.client()), signature);
         ChainLink signed = withoutConsents(link);
         boolean isComplete = signed.signatures().size() == now.size().quorum();
         if (isComplete && command.sequence() < memberships.get().last().firstSequence()) {
-            return Reply.refused(HostStatus.CHANGE_PENDING);
+            return Reply.refused(CoreStatus.CHANGE_PENDING);
         }
         links.put(link.configuration().number(), isComplete ? signed : link);
         if (isComplete) { // An endorsement is not metered, so nothing takes it back after this point.

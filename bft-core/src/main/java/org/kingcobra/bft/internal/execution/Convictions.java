@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
@@ -72,7 +72,7 @@ final class Convictions {
         return judge(accusation, command.sequence() - 1, signatures)
                 .match(
                         charge -> convict(command, charge),
-                        reason -> Reply.refused(HostStatus.ACCUSATION_REFUSED, reason));
+                        reason -> Reply.refused(CoreStatus.ACCUSATION_REFUSED, reason));
     }
 
     /**
@@ -229,7 +229,7 @@ final class Convictions {
     }
 
     private boolean isMember(ClientId key) {
-        return configurations.chain().newest().seatOf(key) >= 0;
+        return configurations.chain().newest().replicaIdOf(key) >= 0;
     }
 
     private static Instant time(Ordered command) {

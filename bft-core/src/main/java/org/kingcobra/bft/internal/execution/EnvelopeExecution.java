@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 
 /**
@@ -15,7 +15,7 @@ import org.kingcobra.bft.Reply;
  */
 final class EnvelopeExecution {
     /** Of an operation that finds too little work left in this batch: neither executed nor remembered. */
-    static final Reply PUT_OFF = Reply.refused(HostStatus.AHEAD);
+    static final Reply PUT_OFF = Reply.refused(CoreStatus.AHEAD);
 
     private final Envelope envelope;
     private final ClientWindow window;
@@ -46,7 +46,7 @@ final class EnvelopeExecution {
 
         boolean isCut = false;
         for (int i = 0; i < envelope.operations().size(); i++) {
-            Reply reply = !isCut && hasRoom.test(resultBytes) ? reply(i) : Reply.refused(HostStatus.AHEAD);
+            Reply reply = !isCut && hasRoom.test(resultBytes) ? reply(i) : Reply.refused(CoreStatus.AHEAD);
             isCut |= isPutOff(reply);
             resultBytes += reply.result().size();
             replies.add(reply);
@@ -59,7 +59,7 @@ final class EnvelopeExecution {
         long number = envelope.firstOperation() + index;
         if (number < window.floor()) {
             hasUsedNumber = true;
-            return Reply.refused(HostStatus.EXPIRED);
+            return Reply.refused(CoreStatus.EXPIRED);
         }
         long fingerprint = envelope.fingerprint(index);
         Optional<ExecutedRun> earlier = number < firstFree ? window.find(number) : Optional.empty();
@@ -68,7 +68,7 @@ final class EnvelopeExecution {
             endRun();
             return earlier.get().fingerprint(number) == fingerprint
                     ? earlier.get().reply(number)
-                    : Reply.refused(HostStatus.CONFLICT);
+                    : Reply.refused(CoreStatus.CONFLICT);
         }
         Reply reply = operations.apply(index);
         if (isPutOff(index, reply)) {
@@ -83,7 +83,7 @@ final class EnvelopeExecution {
 
     private boolean isPutOff(int index, Reply reply) {
         boolean isChangePending =
-                envelope.operations().get(index).service() == HostCommands.TAG && reply.is(HostStatus.CHANGE_PENDING);
+                envelope.operations().get(index).service() == HostCommands.TAG && reply.is(CoreStatus.CHANGE_PENDING);
         return isChangePending || isPutOff(reply);
     }
 

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.Arrays;
 import java.util.Objects;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 
 /** Operations with consecutive numbers that were executed for one envelope, each with its fingerprint and its reply. */
@@ -13,8 +13,8 @@ final class ExecutedRun {
     private static final int RUN_BYTES = 160;
 
     private static final int OPERATION_BYTES = 80;
-    private static final Reply FORGOTTEN_EFFECTIVE = Reply.ended(HostStatus.RESULT_FORGOTTEN, Reply.DONE.result());
-    private static final Reply FORGOTTEN_REFUSED = Reply.refused(HostStatus.RESULT_FORGOTTEN);
+    private static final Reply FORGOTTEN_EFFECTIVE = Reply.ended(CoreStatus.RESULT_FORGOTTEN, Reply.DONE.result());
+    private static final Reply FORGOTTEN_REFUSED = Reply.refused(CoreStatus.RESULT_FORGOTTEN);
 
     private final long first;
     private long[] fingerprints;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -42,7 +42,7 @@ public final class HostCommands {
 
     private final SignatureCheck signatures;
     private final HostState state;
-    private final HostRules rules;
+    private final ExecutionLimits rules;
     private final BiFunction<Integer, ByteString, Reply> reader;
     private final BitSet readThisBatch = new BitSet();
     private final Set<ClientId> endorsedThisBatch = new TreeSet<>();
@@ -51,7 +51,7 @@ public final class HostCommands {
     HostCommands(
             SignatureCheck signatures,
             HostState state,
-            HostRules rules,
+            ExecutionLimits rules,
             BiFunction<Integer, ByteString, Reply> reader) {
         this.reader = reader;
         this.rules = rules;
@@ -172,8 +172,8 @@ public final class HostCommands {
                 case ENDORSE ->
                     endorsedThisBatch.add(command.client()) // Each costs a signature check.
                             ? state.configurations.endorse(command, decoded.getEndorse(), signatures)
-                            : Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "expected one endorsement a batch");
-                case SEATING -> metered(state.configurations.seating(command.sequence()));
+                            : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "expected one endorsement a batch");
+                case MEMBERSHIP_STATUS -> metered(state.configurations.membershipStatus(command.sequence()));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
                 case STARTED -> started(command, decoded.getStarted());
                 case ANNOUNCE -> announce(command, decoded.getAnnounce());
@@ -181,7 +181,7 @@ public final class HostCommands {
                 case CONFIRM_CONVICTED ->
                     isLatest(command)
                             ? state.sanctions.confirm(command.client(), decoded.getConfirmConvicted())
-                            : Reply.refused(HostStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
+                            : Reply.refused(CoreStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
                 case TAKE_OVER -> state.sanctions.takeOver(command, decoded.getTakeOver());
                 case FAULT_RECORD, EVIDENCE_OF -> query(command.payload());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
@@ -199,7 +199,7 @@ public final class HostCommands {
                         ? RecordCodec.of(FaultRecord.class).encode(state.faultRecord())
                         : state.convictions.evidence(asked.getEvidenceOf()));
         answer.ifPresent(bytes -> state.space.work().count(bytes.size()));
-        return answer.map(Reply::done).orElseGet(() -> Reply.refused(HostStatus.UNKNOWN_SERVICE));
+        return answer.map(Reply::done).orElseGet(() -> Reply.refused(CoreStatus.UNKNOWN_SERVICE));
     }
 
     /** @param executed the last complete batch */
@@ -270,7 +270,7 @@ public final class HostCommands {
         boolean wasSanctioned = state.sanctions.lift(key);
         return wasConvicted || wasSanctioned
                 ? Reply.DONE
-                : Reply.refused(HostStatus.RECONFIGURATION_REFUSED, "the key is not convicted");
+                : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "the key is not convicted");
     }
 
     /** A sender that gives up its own key goes on the list of clients, so that it can still learn of the outcome. */
@@ -291,54 +291,54 @@ public final class HostCommands {
 
     /** As with clock readings, only the latest operation counts. So no leader can bring back what a replica has retracted. */
     private Reply announce(Ordered command, AnnouncementProto announcement) {
-        if (state.configurations.chain().newest().seatOf(command.client()) < 0) {
-            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        if (state.configurations.chain().newest().replicaIdOf(command.client()) < 0) {
+            return Reply.refused(CoreStatus.NOT_A_REPLICA);
         }
         boolean isLatest = command.operation().number()
                 >= state.clients.firstFree(command.operation().sender());
         return isLatest && announcedThisBatch.add(command.client())
                 ? state.versions.announce(command.client(), announcement)
                 : Reply.refused(
-                        HostStatus.UPGRADE_REFUSED, "expected the latest operation, and one announcement a batch");
+                        CoreStatus.UPGRADE_REFUSED, "expected the latest operation, and one announcement a batch");
     }
 
     private Reply started(Ordered command, long nonce) {
-        int seat = state.configurations.at(command.sequence()).seatOf(command.client());
-        if (seat < 0) {
-            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        int replicaId = state.configurations.at(command.sequence()).replicaIdOf(command.client());
+        if (replicaId < 0) {
+            return Reply.refused(CoreStatus.NOT_A_REPLICA);
         }
-        state.starts.add(seat, command.sequence(), nonce);
+        state.starts.add(replicaId, command.sequence(), nonce);
         return Reply.DONE;
     }
 
     private Reply rejoin(Ordered command, ByteString nonce) {
         Configuration newest = state.configurations.chain().newest();
-        int seat = newest.seatOf(command.client());
+        int replicaId = newest.replicaIdOf(command.client());
         if (nonce.equals(Roster.VACANT.bytes())) {
             return Reply.malformed("expected a random nonce");
         }
         if (nonce.size() != NONCE_BYTES) {
             return Reply.malformed("expected a nonce of " + NONCE_BYTES + " bytes, got " + nonce.size());
         }
-        if (seat < 0) {
-            return Reply.refused(HostStatus.NOT_A_REPLICA);
+        if (replicaId < 0) {
+            return Reply.refused(CoreStatus.NOT_A_REPLICA);
         }
         if (state.clients.floor(command.operation().sender())
                 < command.operation().number()) {
             return Reply.malformed("expected the floor at the number of a rejoin, so that no earlier one comes back");
         }
-        if (!newest.votes(seat) && state.configurations.isProposed()) {
-            return Reply.refused(HostStatus.RECONFIGURATION_UNDER_WAY);
+        if (!newest.votes(replicaId) && state.configurations.isProposed()) {
+            return Reply.refused(CoreStatus.RECONFIGURATION_UNDER_WAY);
         }
         Memberships now = state.memberships.get();
-        Optional<HostStatus> refusal = now.refusal(
-                seat,
+        Optional<CoreStatus> refusal = now.refusal(
+                replicaId,
                 nonce,
                 command.sequence(),
-                rules.rejoinSequences(newest.seats().size()));
+                rules.rejoinSequences(newest.members().size()));
         if (refusal.isEmpty()) {
-            state.memberships.set(now.rejoined(seat, nonce, command.sequence(), rules));
-            state.configurations.promote(seat);
+            state.memberships.set(now.rejoined(replicaId, nonce, command.sequence(), rules));
+            state.configurations.promote(replicaId);
         }
         return refusal.map(Reply::refused).orElse(Reply.DONE);
     }
@@ -349,14 +349,14 @@ public final class HostCommands {
      */
     private Reply readClock(Ordered command, long epochMicros) {
         Configuration current = state.configurations.at(command.sequence());
-        int replica = current.voters().indexOf(current.seatOf(command.client()));
+        int replica = current.voters().indexOf(current.replicaIdOf(command.client()));
         if (replica < 0) {
-            return Reply.refused(HostStatus.NOT_A_REPLICA);
+            return Reply.refused(CoreStatus.NOT_A_REPLICA);
         }
         boolean isLatest = command.operation().number()
                 >= state.clients.firstFree(command.operation().sender());
         if (readThisBatch.get(replica) || !isLatest) {
-            return Reply.refused(HostStatus.STALE_CLOCK_READING);
+            return Reply.refused(CoreStatus.STALE_CLOCK_READING);
         }
         readThisBatch.set(replica);
         state.time.set(state.time.get().after(replica, epochMicros));

@@ -42,7 +42,7 @@ final class HostState {
     final ReplicatedCell<AgreedTime> time;
     final EventNumbers events;
     final ReplicatedCell<Memberships> memberships;
-    final ClientWindows clients;
+    final ClientTable clients;
     final Configurations configurations;
     final PermittedClients permitted;
     final Approvals approvals;
@@ -51,16 +51,16 @@ final class HostState {
     final Convictions convictions;
     final Sanctions sanctions;
 
-    private final HostRules rules;
+    private final ExecutionLimits rules;
 
-    HostState(Genesis genesis, Journal journal, HostRules rules) {
+    HostState(Genesis genesis, Journal journal, ExecutionLimits rules) {
         space = new StateSpace(NAME, journal);
         time = space.cell("agreed-time", agreedTime(genesis), AgreedTime.none(genesis.size()));
         this.rules = rules;
         int seats = genesis.size().n() + genesis.standbys().size();
         memberships = space.cell("memberships", Memberships.codec(seats), Memberships.first(seats));
         events = new EventNumbers(space);
-        clients = space.add("clients", new ClientWindows(genesis.replicas(), rules));
+        clients = space.add("clients", new ClientTable(genesis.replicas(), rules));
         // Nothing changes in a group without an authority, so its state leaves these collections out.
         StateSpace governed = !genesis.authorityKeys().isEmpty() ? space : new StateSpace(NAME, journal);
         configurations = new Configurations(genesis, governed, memberships, rules);
@@ -117,25 +117,25 @@ final class HostState {
             time.set(time.get().reconfigured(configurations.at(sequence - 1), current));
             space.journal().commit();
         }
-        clients.keepPlacesOf(key -> current.seatOf(key) >= 0);
+        clients.keepPlacesOf(key -> current.replicaIdOf(key) >= 0);
         clients.beginBatch(sequence);
     }
 
     FaultRecord faultRecord() {
         Configuration newest = configurations.chain().newest();
         List<ClientId> convicted = convictions.convictedMembers();
-        List<FaultRecord.Entry> replicas = newest.seats().entrySet().stream()
-                .map(seat -> new FaultRecord.Entry(
-                        seat.getKey(),
-                        seat.getValue().key(),
-                        role(seat.getValue()),
-                        convicted.contains(seat.getValue().key()),
-                        memberships.get().last().skipped().contains(seat.getKey())))
+        List<FaultRecord.Entry> replicas = newest.members().entrySet().stream()
+                .map(replicaId -> new FaultRecord.Entry(
+                        replicaId.getKey(),
+                        replicaId.getValue().key(),
+                        role(replicaId.getValue()),
+                        convicted.contains(replicaId.getValue().key()),
+                        memberships.get().last().skipped().contains(replicaId.getKey())))
                 .toList();
         return new FaultRecord(replicas, convictions.list(), sanctions.replacementsLeft());
     }
 
-    private static FaultRecord.Role role(Configuration.SeatHolder holder) {
+    private static FaultRecord.Role role(Configuration.Member holder) {
         if (holder.votes()) {
             return FaultRecord.Role.VOTER;
         }

@@ -28,10 +28,10 @@ import org.kingcobra.bft.model.Limits;
  */
 public final class HostValidation implements Validation {
     private final CheckedEnvelopes envelopes;
-    private final Supplier<ReplicaHost> host;
+    private final Supplier<BatchExecutor> host;
 
     /** @param host the one of now, as a transferred state may bring another */
-    public HostValidation(CheckedEnvelopes envelopes, Supplier<ReplicaHost> host) {
+    public HostValidation(CheckedEnvelopes envelopes, Supplier<BatchExecutor> host) {
         this.envelopes = envelopes;
         this.host = host;
     }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Roster;
 import org.kingcobra.bft.internal.wire.MembershipProto;
@@ -40,38 +40,40 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
     }
 
     /** Why a seat may not rejoin with this nonce at this sequence, in descending precedence. */
-    Optional<HostStatus> refusal(int seat, ByteString nonce, long sequence, long rejoinSequences) {
-        if (last.nonces().get(seat).equals(nonce)) {
-            return Optional.of(HostStatus.REJOINED_ALREADY);
+    Optional<CoreStatus> refusal(int replicaId, ByteString nonce, long sequence, long rejoinSequences) {
+        if (last.nonces().get(replicaId).equals(nonce)) {
+            return Optional.of(CoreStatus.REJOINED_ALREADY);
         }
-        long earlier = rejoinedAt.get(seat);
+        long earlier = rejoinedAt.get(replicaId);
         if (earlier > 0 && sequence - earlier < rejoinSequences) {
-            return Optional.of(HostStatus.REJOINED_TOO_SOON);
+            return Optional.of(CoreStatus.REJOINED_TOO_SOON);
         }
         boolean isPending = sequence < last.firstSequence();
-        return isPending ? Optional.of(HostStatus.CHANGE_PENDING) : Optional.empty();
+        return isPending ? Optional.of(CoreStatus.CHANGE_PENDING) : Optional.empty();
     }
 
     /** The seat's new incarnation votes from one window later. */
-    Memberships rejoined(int seat, ByteString nonce, long sequence, HostRules rules) {
+    Memberships rejoined(int replicaId, ByteString nonce, long sequence, ExecutionLimits rules) {
         List<Long> times = new ArrayList<>(rejoinedAt);
-        times.set(seat, sequence);
-        return new Memberships(last, last.with(seat, nonce, begin(sequence, rules)), times);
+        times.set(replicaId, sequence);
+        return new Memberships(last, last.with(replicaId, nonce, begin(sequence, rules)), times);
     }
 
     /** The next configuration begins one window later. A seat with a new key is vacant until its holder joins. */
-    Memberships reconfigured(Configuration from, Configuration to, long sequence, HostRules rules) {
+    Memberships reconfigured(Configuration from, Configuration to, long sequence, ExecutionLimits rules) {
         List<ByteString> nonces = new ArrayList<>();
         List<Long> times = new ArrayList<>();
-        for (int seat = 0; seat < Math.max(rejoinedAt.size(), to.seats().lastKey() + 1); seat++) {
-            boolean isNew = seat >= rejoinedAt.size()
-                    || (to.key(seat).isPresent() && !to.key(seat).equals(from.key(seat)));
-            nonces.add(isNew ? Roster.VACANT.bytes() : last.nonces().get(seat));
-            times.add(isNew ? 0 : rejoinedAt.get(seat));
+        for (int replicaId = 0;
+                replicaId < Math.max(rejoinedAt.size(), to.members().lastKey() + 1);
+                replicaId++) {
+            boolean isNew = replicaId >= rejoinedAt.size()
+                    || (to.key(replicaId).isPresent() && !to.key(replicaId).equals(from.key(replicaId)));
+            nonces.add(isNew ? Roster.VACANT.bytes() : last.nonces().get(replicaId));
+            times.add(isNew ? 0 : rejoinedAt.get(replicaId));
         }
         long first = begin(sequence, rules);
         List<Integer> skipped = last.skipped().stream()
-                .filter(seat -> to.sharesVoter(from, seat))
+                .filter(replicaId -> to.sharesVoter(from, replicaId))
                 .limit(to.size().f())
                 .toList();
         return new Memberships(
@@ -81,7 +83,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
     }
 
     /** From one window later, these voters do not lead. */
-    Memberships skipping(List<Integer> seats, long sequence, HostRules rules) {
+    Memberships skipping(List<Integer> seats, long sequence, ExecutionLimits rules) {
         return new Memberships(
                 last,
                 new MembershipChange(
@@ -89,7 +91,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                 rejoinedAt);
     }
 
-    private static long begin(long sequence, HostRules rules) {
+    private static long begin(long sequence, ExecutionLimits rules) {
         return Math.addExact(sequence, rules.window());
     }
 
@@ -156,18 +158,18 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
         }
 
         /** Whether the seat's holder has not joined yet. */
-        boolean isVacant(int seat) {
-            return nonces.get(seat).equals(Roster.VACANT.bytes());
+        boolean isVacant(int replicaId) {
+            return nonces.get(replicaId).equals(Roster.VACANT.bytes());
         }
 
-        MembershipChange with(int seat, ByteString nonce, long newFirstSequence) {
+        MembershipChange with(int replicaId, ByteString nonce, long newFirstSequence) {
             return new MembershipChange(
                     Math.addExact(id, 1),
                     newFirstSequence,
                     ImmutableList.<ByteString>builder()
-                            .addAll(nonces.subList(0, seat))
+                            .addAll(nonces.subList(0, replicaId))
                             .add(nonce)
-                            .addAll(nonces.subList(seat + 1, nonces.size()))
+                            .addAll(nonces.subList(replicaId + 1, nonces.size()))
                             .build(),
                     configuredAt,
                     skipped);

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context.StakeRegistry;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Dispatcher;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -110,7 +110,7 @@ final class MountedServices {
             OptionalInt position = position(tag);
             return position.isPresent()
                     ? new Route(position.getAsInt(), Optional.empty(), Optional.empty())
-                    : Route.nowhere(Reply.refused(HostStatus.UNKNOWN_SERVICE));
+                    : Route.nowhere(Reply.refused(CoreStatus.UNKNOWN_SERVICE));
         }
         Optional<NamedRequest> request = NamedRequest.decode(payload);
         if (request.isEmpty()) {
@@ -123,7 +123,7 @@ final class MountedServices {
             }
         }
         return Route.nowhere(Reply.refused(
-                HostStatus.UNKNOWN_REQUEST,
+                CoreStatus.UNKNOWN_REQUEST,
                 "no service in force handles " + (name.length() > SHOWN_NAME_CHARACTERS_MAX ? "this name" : name)));
     }
 

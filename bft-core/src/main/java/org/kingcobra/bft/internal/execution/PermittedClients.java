@@ -5,7 +5,7 @@ import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
@@ -51,7 +51,7 @@ final class PermittedClients {
                 || listed.contains(client)
                 || isRegistrar(client)
                 || configurations.chain().newest().isAuthorityKey(client)
-                || configurations.chain().newest().seatOf(client) >= 0
+                || configurations.chain().newest().replicaIdOf(client) >= 0
                 || hasDeposit(client, services, failures);
     }
 
@@ -81,7 +81,7 @@ final class PermittedClients {
     Reply serve(ClientPolicyProto encoded, MountedServices services) {
         int tag = encoded.getDepositService();
         if (tag != 0 && services.position(tag).isEmpty()) {
-            return Reply.refused(HostStatus.UNKNOWN_SERVICE);
+            return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
         }
         try {
             policy.set(ClientPolicy.CODEC.decode(encoded.toByteString()));
@@ -99,7 +99,7 @@ final class PermittedClients {
                 new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())); // A slice would keep its envelope.
         if (!listed.contains(client) && (!permits || listed.size() >= LISTED_MAX)) {
             return Reply.refused(
-                    HostStatus.RECONFIGURATION_REFUSED,
+                    CoreStatus.RECONFIGURATION_REFUSED,
                     permits ? "the list is full: revoke a client first" : client + " is not on the list");
         }
         if (permits) {

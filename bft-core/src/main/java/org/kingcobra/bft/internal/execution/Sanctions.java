@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.membership.Configuration;
@@ -69,7 +69,7 @@ final class Sanctions {
     }
 
     private boolean isVoter(ClientId key) {
-        return newest().votes(newest().seatOf(key));
+        return newest().votes(newest().replicaIdOf(key));
     }
 
     /** Whether the group counts this voter for another list. */
@@ -80,7 +80,7 @@ final class Sanctions {
     /** On a voter's list: keep it in place of its earlier one. On the Q-th equal list: put it in force. */
     Reply confirm(ClientId voter, ByteString list) {
         if (!isVoter(voter)) {
-            return Reply.refused(HostStatus.NOT_A_REPLICA);
+            return Reply.refused(CoreStatus.NOT_A_REPLICA);
         } else if (list.size() % ClientId.BYTES != 0 || list.size() > GroupSize.MAX_REPLICAS * ClientId.BYTES) {
             return Reply.malformed("expected at most " + GroupSize.MAX_REPLICAS + " public keys");
         }
@@ -133,7 +133,7 @@ final class Sanctions {
                 : sanctioned().stream()
                         .filter(this::isVoter)
                         .limit(newest().size().f())
-                        .map(newest()::seatOf)
+                        .map(newest()::replicaIdOf)
                         .toList();
     }
 
@@ -160,9 +160,9 @@ final class Sanctions {
         if (skipped().isEmpty() || configurations.isProposed() || replacementsLeft() == 0) {
             return OptionalInt.empty();
         }
-        int rank = newest().seats().values().stream()
+        int rank = newest().members().values().stream()
                 .filter(holder -> holder.isStandby() && !sanctioned().contains(holder.key()))
-                .map(Configuration.SeatHolder::key)
+                .map(Configuration.Member::key)
                 .toList()
                 .indexOf(standby);
         return rank < 0 ? OptionalInt.empty() : OptionalInt.of(rank);
@@ -176,7 +176,8 @@ final class Sanctions {
         } else if (executed < command.sequence() - STANDBY_LAG_BATCHES_MAX) {
             refusal = Optional.of("the standby has not caught up");
         }
-        return refusal.map(reason -> Reply.refused(HostStatus.RECONFIGURATION_REFUSED, reason))
-                .orElseGet(() -> configurations.proposeTakeOver(skipped().get(0), newest().seatOf(command.client())));
+        return refusal.map(reason -> Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, reason))
+                .orElseGet(
+                        () -> configurations.proposeTakeOver(skipped().get(0), newest().replicaIdOf(command.client())));
     }
 }

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 
 /**
@@ -23,13 +23,13 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
      */
     public static Reply reply(Throwable thrown, boolean isUndone) {
         String name = thrown instanceof Error ? ERROR_NAME : thrown.getClass().getName();
-        Reply refused = Reply.refused(HostStatus.SERVICE_FAILED, name);
-        return isUndone ? refused : Reply.ended(HostStatus.SERVICE_FAILED, refused.result());
+        Reply refused = Reply.refused(CoreStatus.SERVICE_FAILED, name);
+        return isUndone ? refused : Reply.ended(CoreStatus.SERVICE_FAILED, refused.result());
     }
 
     /** Whether the service may have run out of stack: unwinding a deep one takes up to a second, which no meter counts. */
     static boolean isError(Reply reply) {
-        return reply.is(HostStatus.SERVICE_FAILED) && reply.text().equals(ERROR_NAME);
+        return reply.is(CoreStatus.SERVICE_FAILED) && reply.text().equals(ERROR_NAME);
     }
 
     /** Failures since they were last taken; the first ones, since a service that fails once fails often. */

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
@@ -132,7 +132,7 @@ final class ServiceVersions {
         int current = table().version(tag);
         if (version < 1 || version < current) {
             return Reply.refused(
-                    HostStatus.UPGRADE_REFUSED,
+                    CoreStatus.UPGRADE_REFUSED,
                     "expected a version from " + Math.max(1, current) + ", got " + version
                             + ": a service never goes back");
         } else if (version == current) {
@@ -150,7 +150,7 @@ final class ServiceVersions {
         return next.isPresent()
                 ? Reply.DONE
                 : Reply.refused(
-                        HostStatus.UPGRADE_REFUSED,
+                        CoreStatus.UPGRADE_REFUSED,
                         "expected " + deciding.get(0).size().quorum() + " voters that have announced version " + version
                                 + " of the service with tag " + tag + ": upgrade more replicas first");
     }
@@ -166,7 +166,7 @@ final class ServiceVersions {
         hasNewAnnouncement = false;
         List<Configuration> deciding = deciding(sequence);
         List.copyOf(announcements.view().keySet()).stream()
-                .filter(key -> deciding.stream().allMatch(each -> each.seatOf(key) < 0))
+                .filter(key -> deciding.stream().allMatch(each -> each.replicaIdOf(key) < 0))
                 .forEach(announcements::remove);
         Configuration next = deciding.get(0);
         if (!table().isRecorded()) {
@@ -180,7 +180,7 @@ final class ServiceVersions {
     /** On Q voters that announce the same services with the same oldest versions: those are in force. */
     private void recordFirstServices(Configuration configuration, long sequence) {
         List<List<ServiceRange>> lists = configuration.voters().stream()
-                .flatMap(seat -> configuration.key(seat).flatMap(announcements::get).stream())
+                .flatMap(replicaId -> configuration.key(replicaId).flatMap(announcements::get).stream())
                 .map(services -> services.stream()
                         .map(service -> service.at(service.oldest(), ImmutableSortedSet.of()))
                         .toList())
@@ -239,14 +239,14 @@ final class ServiceVersions {
         return List.of(configurations.at(sequence + 1), configurations.chain().newest());
     }
 
-    private List<ServiceRange> announcementOf(Configuration configuration, int seat) {
-        return configuration.key(seat).flatMap(announcements::get).orElse(List.of());
+    private List<ServiceRange> announcementOf(Configuration configuration, int replicaId) {
+        return configuration.key(replicaId).flatMap(announcements::get).orElse(List.of());
     }
 
     /** The ranges that the voters have announced under a tag, one a voter at most. */
     private Stream<ServiceRange> announced(Configuration configuration, int tag) {
         return configuration.voters().stream()
-                .flatMap(seat -> announcementOf(configuration, seat).stream())
+                .flatMap(replicaId -> announcementOf(configuration, replicaId).stream())
                 .filter(service -> service.tag() == tag);
     }
 
@@ -259,7 +259,8 @@ final class ServiceVersions {
         int version = inForce.version(own.tag());
         ServiceRange wanted = wanted(own, own.newest());
         Function<Configuration, Stream<Integer>> lacking = each -> each.voters().stream()
-                .filter(seat -> announcementOf(each, seat).stream().noneMatch(service -> service.covers(wanted)));
+                .filter(replicaId ->
+                        announcementOf(each, replicaId).stream().noneMatch(service -> service.covers(wanted)));
         return new ServiceStatus(
                 own.tag(),
                 own.name(),

@@ -336,7 +336,7 @@ public final class Connection {
             if (link == null) {
                 transport.handler.afterFrames(resume);
             } else {
-                transport.handler.afterFrames(link.seat, resume);
+                transport.handler.afterFrames(link.replicaId, resume);
             }
         }
     }

@@ -25,21 +25,21 @@ final class LinkLog {
     }
 
     void linked(PeerLink link, Connection connection) {
-        if (linked.add(link.seat) && link.lane == Lane.ORDER_LANE && mayWrite(link.seat)) {
-            LOG.info("{} has a link to replica {} in format {}", name, link.seat, connection.format());
+        if (linked.add(link.replicaId) && link.lane == Lane.ORDER_LANE && mayWrite(link.replicaId)) {
+            LOG.info("{} has a link to replica {} in format {}", name, link.replicaId, connection.format());
         }
     }
 
     void unlinked(PeerLink link, String reason) {
-        linked.remove(link.seat);
-        if (link.lane != Lane.MONITOR_LANE && !link.isEnded() && mayWrite(link.seat)) {
-            LOG.warn("{} has no link to replica {}: {}", name, link.seat, reason);
+        linked.remove(link.replicaId);
+        if (link.lane != Lane.MONITOR_LANE && !link.isEnded() && mayWrite(link.replicaId)) {
+            LOG.warn("{} has no link to replica {}: {}", name, link.replicaId, reason);
         }
     }
 
     void warn(PeerLink link, String problem) {
-        if (link.lane == Lane.ORDER_LANE && mayWrite(link.seat)) {
-            LOG.warn("{} doubts replica {}: {}", name, link.seat, problem);
+        if (link.lane == Lane.ORDER_LANE && mayWrite(link.replicaId)) {
+            LOG.warn("{} doubts replica {}: {}", name, link.replicaId, problem);
         }
     }
 

@@ -29,7 +29,7 @@ final class PeerLink {
 
     private static final int REMINDER_TICKS = 60 * Transport.TICKS_PER_SECOND;
 
-    final int seat;
+    final int replicaId;
     final Lane lane;
     final ClientId key;
     private final Transport transport;
@@ -44,9 +44,9 @@ final class PeerLink {
     private boolean isStale;
     private boolean isEnded;
 
-    PeerLink(Transport transport, int seat, Lane lane, Transport.Route route) {
+    PeerLink(Transport transport, int replicaId, Lane lane, Transport.Route route) {
         this.transport = transport;
-        this.seat = seat;
+        this.replicaId = replicaId;
         this.lane = lane;
         this.key = route.key();
         this.address = route.address();

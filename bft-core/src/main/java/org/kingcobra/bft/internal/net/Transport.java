@@ -127,38 +127,39 @@ public final class Transport implements AutoCloseable {
         }
         ImmutableListMultimap<Integer, PeerLink> before = links;
         ImmutableListMultimap.Builder<Integer, PeerLink> next = ImmutableListMultimap.builder();
-        routes.forEach((seat, route) -> settings.lanes.forEach(lane -> {
-            PeerLink link = before.get(seat).stream()
+        routes.forEach((replicaId, route) -> settings.lanes.forEach(lane -> {
+            PeerLink link = before.get(replicaId).stream()
                     .filter(known -> known.lane == lane && known.key.equals(route.key))
                     .findFirst()
-                    .orElseGet(() -> new PeerLink(this, seat, lane, route));
+                    .orElseGet(() -> new PeerLink(this, replicaId, lane, route));
             link.moveTo(route.address);
-            next.put(seat, link);
+            next.put(replicaId, link);
         }));
         links = next.build();
         before.values().stream()
-                .filter(link -> !links.containsEntry(link.seat, link))
+                .filter(link -> !links.containsEntry(link.replicaId, link))
                 .forEach(link -> link.end("its key has lost the seat"));
     }
 
     /** The connection on which frames to a replica leave, if there is one. */
-    public Optional<Connection> connection(int seat, Lane lane) {
-        List<PeerLink> lanes = links.get(seat);
+    public Optional<Connection> connection(int replicaId, Lane lane) {
+        List<PeerLink> lanes = links.get(replicaId);
         return lanes.isEmpty()
                 ? Optional.empty()
                 : lanes.get(settings.lanes.indexOf(lane)).current();
     }
 
     /** The seats whose first lane has a connection. */
-    public List<Integer> linkedSeats() {
+    public List<Integer> linkedReplicas() {
         return links.keySet().stream()
-                .filter(seat -> connection(seat, settings.lanes.get(0)).isPresent())
+                .filter(replicaId ->
+                        connection(replicaId, settings.lanes.get(0)).isPresent())
                 .toList();
     }
 
     /** Why a seat has no connection, or that two processes hold it. Empty if all is well, and at first. */
-    public String problem(int seat) {
-        return links.get(seat).stream().findFirst().map(PeerLink::problem).orElse("");
+    public String problem(int replicaId) {
+        return links.get(replicaId).stream().findFirst().map(PeerLink::problem).orElse("");
     }
 
     /** Asks whoever listens at an address for newer configurations. */
@@ -335,7 +336,7 @@ public final class Transport implements AutoCloseable {
         if (connection.link == null) {
             handler.fromClient(connection, kind, payload);
         } else {
-            handler.fromReplica(connection.link.seat, kind, payload);
+            handler.fromReplica(connection.link.replicaId, kind, payload);
         }
     }
 
@@ -362,14 +363,14 @@ public final class Transport implements AutoCloseable {
     void linked(PeerLink link, Connection connection) {
         if (link.lane == settings.lanes.get(0)) {
             log.linked(link, connection);
-            handler.linked(link.seat, connection);
+            handler.linked(link.replicaId, connection);
         }
     }
 
     void unlinked(PeerLink link, String reason) {
         if (link.lane == settings.lanes.get(0)) {
             log.unlinked(link, reason);
-            handler.unlinked(link.seat);
+            handler.unlinked(link.replicaId);
         }
     }
 

@@ -21,13 +21,13 @@ public interface TransportHandler {
     default void learn(ByteString configurations) {}
 
     /** The first lane to a replica has a new connection. Earlier frames may be lost. */
-    void linked(int seat, Connection connection);
+    void linked(int replicaId, Connection connection);
 
     /** The first lane to a replica has no connection any more. */
-    void unlinked(int seat);
+    void unlinked(int replicaId);
 
     /** A frame from the replica in this seat. An exception closes the connection. */
-    void fromReplica(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException;
+    void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException;
 
     /** A client has sent HELLO. The handler gives the reason for a refusal, or none: once, now or later, on any thread. */
     default void admit(Connection connection, Consumer<Optional<String>> verdict) {
@@ -57,7 +57,7 @@ public interface TransportHandler {
     void afterFrames(Runnable task);
 
     /** As {@link #afterFrames(Runnable)}, for the frames of one replica. */
-    default void afterFrames(int seat, Runnable task) {
+    default void afterFrames(int replicaId, Runnable task) {
         afterFrames(task);
     }
 

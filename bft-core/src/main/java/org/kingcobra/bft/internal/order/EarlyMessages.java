@@ -44,7 +44,8 @@ final class EarlyMessages {
     /** On a newer configuration: drop the messages of keys without a seat. They would count for their successors. */
     void forgetReplaced(Configuration before, Configuration newer) {
         byPeer.keySet()
-                .removeIf(seat -> newer.key(seat).isEmpty() || !before.key(seat).equals(newer.key(seat)));
+                .removeIf(replicaId ->
+                        newer.key(replicaId).isEmpty() || !before.key(replicaId).equals(newer.key(replicaId)));
     }
 
     /** Removes all messages. Those of each peer are in their order of arrival. */

@@ -102,8 +102,8 @@ final class FailureDetector {
         isPrompted = pongDueMicros == NEVER;
     }
 
-    void onLink(int seat, boolean isOpen) {
-        peer(seat).isUnlinked = !isOpen;
+    void onLink(int replicaId, boolean isOpen) {
+        peer(replicaId).isUnlinked = !isOpen;
     }
 
     /** On PING, if this replica could propose the sender's next sequence: send PONG. A lagging leader counts as silent. */
@@ -182,9 +182,9 @@ final class FailureDetector {
     }
 
     /** A leader that hears a first SUSPECT is running again, and its PONG may be on the way. So it waits for more. */
-    private boolean insists(int seat) {
-        return state.regencies.hasLeft(seat)
-                || peer(seat)
+    private boolean insists(int replicaId) {
+        return state.regencies.hasLeft(replicaId)
+                || peer(replicaId)
                         .suspicion
                         .filter(Suspicion::isRepeated)
                         .filter(this::counts)
@@ -248,14 +248,14 @@ final class FailureDetector {
         List<Integer> voters = state.membership.voters();
         long[] wanted = new long[voters.size()];
         for (int i = 0; i < wanted.length; i++) {
-            int seat = voters.get(i);
-            if (seat != state.me && state.membership.isLinkedVoter(seat)) {
-                long suspected = peer(seat)
+            int replicaId = voters.get(i);
+            if (replicaId != state.me && state.membership.isLinkedVoter(replicaId)) {
+                long suspected = peer(replicaId)
                         .suspicion
                         .filter(this::counts)
                         .map(known -> known.message().regency())
                         .orElse(-1L);
-                wanted[i] = Math.max(state.regencies.askedFor(seat), LongMath.saturatedAdd(suspected, 1));
+                wanted[i] = Math.max(state.regencies.askedFor(replicaId), LongMath.saturatedAdd(suspected, 1));
             }
         }
         Arrays.sort(wanted);
@@ -308,7 +308,7 @@ final class FailureDetector {
     /** Up to f closed links are believed for as long as they last. More point to this replica's own network. */
     private long closedLinks() {
         return state.membership.voters().stream()
-                .filter(seat -> peer(seat).isUnlinked)
+                .filter(replicaId -> peer(replicaId).isUnlinked)
                 .count();
     }
 
@@ -336,7 +336,7 @@ final class FailureDetector {
         return (int) Math.max(0, peer.doublings - Math.max(0, halvings));
     }
 
-    private Peer peer(int seat) {
-        return peers.computeIfAbsent(seat, unused -> new Peer());
+    private Peer peer(int replicaId) {
+        return peers.computeIfAbsent(replicaId, unused -> new Peer());
     }
 }

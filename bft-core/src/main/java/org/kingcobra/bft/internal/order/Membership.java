@@ -67,7 +67,7 @@ public final class Membership {
         this.leaders = term.skipped().isEmpty()
                 ? voters()
                 : voters().stream()
-                        .filter(seat -> !term.skipped().contains(seat))
+                        .filter(replicaId -> !term.skipped().contains(replicaId))
                         .toList();
         this.size = configuration.size();
         this.signatures = signatures;
@@ -181,7 +181,7 @@ public final class Membership {
      */
     long continuing(Membership earlier, long regency) {
         int leader = earlier.leader(regency);
-        long before = leaders.stream().filter(seat -> seat < leader).count();
+        long before = leaders.stream().filter(replicaId -> replicaId < leader).count();
         return regency / earlier.leaders.size() * leaders.size() + before;
     }
 
@@ -191,7 +191,7 @@ public final class Membership {
 
     /** Whether it is the key of one of the replicas. */
     boolean isOf(ClientId client) {
-        return configuration.seatOf(client) >= 0;
+        return configuration.replicaIdOf(client) >= 0;
     }
 
     boolean isSeat(int replica) {

@@ -42,7 +42,7 @@ final class OrderState {
     Optional<Refusal> refusal = Optional.empty();
 
     OrderState(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
-        this.me = replica.seat();
+        this.me = replica.replicaId();
         this.identity = replica.identity();
         this.settings = settings;
         this.validation = validation;
@@ -70,7 +70,7 @@ final class OrderState {
     }
 
     private boolean votesIn(Configuration configuration) {
-        return configuration.votes(me) && configuration.seatOf(identity.id()) == me;
+        return configuration.votes(me) && configuration.replicaIdOf(identity.id()) == me;
     }
 
     /** Whether it voted in the last configuration and does not in this one. Lagging peers may still need it (rule 17). */
@@ -102,7 +102,7 @@ final class OrderState {
 
     /** Whether its key has the seat. The first incarnation under a new key waits until it {@link #isEstablished}. */
     boolean mayAskForSeat() {
-        return membership.chain().newest().seatOf(identity.id()) == me
+        return membership.chain().newest().replicaIdOf(identity.id()) == me
                 && membership.isOf(identity.id())
                 && (!roster.holds(me, Roster.VACANT) || isEstablished());
     }
@@ -141,7 +141,7 @@ final class OrderState {
     /** Whether its key is a standby's, and the roster holds this incarnation. */
     boolean isStandby() {
         Configuration current = membership.configuration();
-        return current.isStandby(me) && current.seatOf(identity.id()) == me && roster.holds(me, incarnation);
+        return current.isStandby(me) && current.replicaIdOf(identity.id()) == me && roster.holds(me, incarnation);
     }
 
     Digest incarnation() {

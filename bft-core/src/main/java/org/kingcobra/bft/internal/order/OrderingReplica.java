@@ -24,7 +24,7 @@ public final class OrderingReplica {
     final Admitting admitting;
     final LeaderChange leaderChange;
     final Checkpoints checkpoints;
-    final Fetching fetching;
+    final Retransmission fetching;
     final Voting voting;
     final Proposing proposing;
     private final EventHandlers eventHandlers = new EventHandlers();
@@ -51,7 +51,7 @@ public final class OrderingReplica {
         voting = new Voting(state, leaderChange);
         proposing = new Proposing(state, admitting, voting, leaderChange, term);
         checkpoints = new Checkpoints(state, timeout);
-        fetching = new Fetching(state, leaderChange, checkpoints);
+        fetching = new Retransmission(state, leaderChange, checkpoints);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
         timers = new Timers(state, timeout, fetching, detector, admitting);
@@ -402,7 +402,7 @@ public final class OrderingReplica {
      * Who a replica is.
      *
      * @param membership the group's first, from its genesis
-     * @param seat where in the membership it sits, from 0
+     * @param replicaId where in the membership it sits, from 0
      */
-    public record Replica(Membership membership, int seat, Identity identity) {}
+    public record Replica(Membership membership, int replicaId, Identity identity) {}
 }

@@ -32,13 +32,13 @@ public record Roster(
     }
 
     /** The next roster, with a new incarnation in one seat. */
-    public Roster replaced(int seat, Digest incarnation, long from) {
+    public Roster replaced(int replicaId, Digest incarnation, long from) {
         List<Digest> changed = new ArrayList<>(incarnations);
-        changed.set(seat, incarnation);
+        changed.set(replicaId, incarnation);
         return new Roster(membership + 1, from, changed, configuredAt, skipped);
     }
 
-    boolean holds(int seat, Digest incarnation) {
-        return seat < incarnations.size() && incarnations.get(seat).equals(incarnation);
+    boolean holds(int replicaId, Digest incarnation) {
+        return replicaId < incarnations.size() && incarnations.get(replicaId).equals(incarnation);
     }
 }

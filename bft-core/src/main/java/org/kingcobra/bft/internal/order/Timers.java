@@ -8,11 +8,16 @@ final class Timers {
 
     private final OrderState state;
     private final LeaderTimeout timeout;
-    private final Fetching fetching;
+    private final Retransmission fetching;
     private final FailureDetector detector;
     private boolean mayRejoin;
 
-    Timers(OrderState state, LeaderTimeout timeout, Fetching fetching, FailureDetector detector, Admitting admitting) {
+    Timers(
+            OrderState state,
+            LeaderTimeout timeout,
+            Retransmission fetching,
+            FailureDetector detector,
+            Admitting admitting) {
         this.state = state;
         this.timeout = timeout;
         this.fetching = fetching;

@@ -4,7 +4,7 @@
  *
  * <p>Open {@code OrderingReplica} first: it passes each event to one conversation. A request goes through {@code
  * Admitting}, {@code Proposing} and {@code Voting}. {@code Timers} and {@code LeaderChange} replace a leader. {@code
- * Checkpoints} cuts the log, and {@code Fetching} repairs losses.
+ * Checkpoints} cuts the log, and {@code Retransmission} repairs losses.
  *
  * <p>Each rule reads "On event, if condition: action". Rule numbers are those of docs/PROTOCOL.md, section 13.
  */

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderingReplica;
@@ -59,13 +59,13 @@ final class Accusing {
     }
 
     /** The state has changed. */
-    void read(ReplicaHost host) {
+    void read(BatchExecutor host) {
         confirmation = host.toConfirm(key);
         rank = host.rankToTakeOver(key);
     }
 
     /** Submits the most urgent command, at most one in a status period. */
-    void submit(ReplicaHost host, boolean hasArchive, long nowMicros) {
+    void submit(BatchExecutor host, boolean hasArchive, long nowMicros) {
         boolean isCalled = rank.isPresent() && hasArchive && order.isStandingBy();
         long turnMicros = rank.orElse(0) * (TIMEOUTS_PER_RANK * config.order().leaderTimeoutMicros());
         takeOverMicros = isCalled ? Math.min(takeOverMicros, nowMicros + turnMicros) : Long.MAX_VALUE;

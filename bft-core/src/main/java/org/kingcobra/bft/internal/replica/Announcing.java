@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.replica;
 
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.model.ClientId;
 
@@ -21,7 +21,7 @@ final class Announcing {
     }
 
     /** The state has changed. */
-    void read(ReplicaHost host) {
+    void read(BatchExecutor host) {
         isRecorded = !host.lacksAnnouncement(key);
     }
 
@@ -31,7 +31,7 @@ final class Announcing {
     }
 
     /** If this replica votes and its state holds another announcement, or none: submit one in each status period. */
-    void announce(ReplicaHost host, long nowMicros) {
+    void announce(BatchExecutor host, long nowMicros) {
         if (isRecorded || !order.takesPart() || order.isDiverged()) {
             againMicros = Long.MAX_VALUE;
         } else if (againMicros == Long.MAX_VALUE || nowMicros >= againMicros) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
@@ -37,7 +37,7 @@ import org.kingcobra.bft.state.Page;
  */
 public record Boot(
         Incarnation incarnation,
-        ReplicaHost host,
+        BatchExecutor host,
         Optional<ReplicaLog> log,
         WriteBarrier barrier,
         Optional<Snapshot> snapshot,
@@ -155,7 +155,7 @@ public record Boot(
                                 .chain()
                                 .numbered(0)
                                 .orElseThrow()
-                                .seats()
+                                .members()
                                 .size(),
                         nonce),
                 parts.newHost().get(),
@@ -181,7 +181,7 @@ public record Boot(
         WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
         Optional<Snapshot> snapshot = restored.map(Restored::snapshot);
 
-        ReplicaHost started = restored.map(Restored::host).orElseGet(parts.newHost());
+        BatchExecutor started = restored.map(Restored::host).orElseGet(parts.newHost());
         Incarnation incarnation = new Incarnation(
                 nonce,
                 Rosters.current(started),
@@ -191,7 +191,7 @@ public record Boot(
         return new Boot(incarnation, started, Optional.of(opened.log()), barrier, snapshot, repairs);
     }
 
-    private record Restored(ReplicaHost host, Snapshot snapshot) {}
+    private record Restored(BatchExecutor host, Snapshot snapshot) {}
 
     /**
      * The state of a snapshot that is what a quorum has signed. If the services do not fit such a snapshot, every replica's
@@ -204,7 +204,7 @@ public record Boot(
         if (!Snapshot.manifest(stored.state(), index).digest().equals(checkpoint.digest())) {
             return Optional.empty();
         }
-        ReplicaHost host = parts.newHost().get();
+        BatchExecutor host = parts.newHost().get();
         try {
             host.restore(stored.state());
         } catch (MalformedStateException e) {
@@ -237,21 +237,21 @@ public record Boot(
     static final class Rosters {
         private Rosters() {}
 
-        static Roster current(ReplicaHost host) {
+        static Roster current(BatchExecutor host) {
             return seats(host.membership());
         }
 
-        static Optional<Roster> next(ReplicaHost host) {
+        static Optional<Roster> next(BatchExecutor host) {
             return host.nextMembership().map(Rosters::seats);
         }
 
         /** The last one that was ordered. */
-        static Roster newest(ReplicaHost host) {
+        static Roster newest(BatchExecutor host) {
             return seats(host.newestMembership());
         }
 
         /** Its number. */
-        static long newestId(ReplicaHost host) {
+        static long newestId(BatchExecutor host) {
             return host.newestMembership().id();
         }
 

@@ -35,31 +35,31 @@ public final class BootPoll {
     }
 
     /** A witness's record after a founder has shown its token. If it differs, the witness stores it before it answers. */
-    public static BootRecord witnessed(BootRecord record, int seat, ByteString token) {
-        return record.getWitnessed(seat).isEmpty()
-                ? record.toBuilder().setWitnessed(seat, token).build()
+    public static BootRecord witnessed(BootRecord record, int replicaId, ByteString token) {
+        return record.getWitnessed(replicaId).isEmpty()
+                ? record.toBuilder().setWitnessed(replicaId, token).build()
                 : record;
     }
 
     /** A witness's answer to a founder. */
-    public static LinkWitness answer(BootRecord record, int seat) {
+    public static LinkWitness answer(BootRecord record, int replicaId) {
         return LinkWitness.newBuilder()
-                .setFirstToken(record.getWitnessed(seat))
+                .setFirstToken(record.getWitnessed(replicaId))
                 .setIsComplete(record.getVerdict() != Verdict.LATER)
                 .build();
     }
 
     /** Counts a peer's latest answer. A standby is no witness. */
-    public void hear(int seat, LinkWitness answer) {
-        if (seat < founders.n()) {
+    public void hear(int replicaId, LinkWitness answer) {
+        if (replicaId < founders.n()) {
             boolean isSame = answer.getFirstToken().equals(token);
             hasBootedBefore |= !isSame && isOwn.test(answer.getFirstToken());
-            confirmations.put(seat, isSame && answer.getIsComplete());
+            confirmations.put(replicaId, isSame && answer.getIsComplete());
         }
     }
 
-    public boolean hasHeard(int seat) {
-        return confirmations.containsKey(seat);
+    public boolean hasHeard(int replicaId) {
+        return confirmations.containsKey(replicaId);
     }
 
     /**

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.order.Certificate;
@@ -50,7 +50,7 @@ final class CheckpointStates {
     }
 
     /** The host is at a checkpoint. Its state goes on, and this one is digested meanwhile. Returns the number of its pages. */
-    int freeze(ReplicaHost host) {
+    int freeze(BatchExecutor host) {
         FrozenState state = host.checkpoint();
         frozen.put(host.sequence(), state);
         return state.pageCount();
@@ -94,7 +94,7 @@ final class CheckpointStates {
     }
 
     /** The state that a host was restored to, for others, if it is what the certificate says. */
-    static Optional<Snapshot> ofRestored(ReplicaHost host, Certificate checkpoint, int chunkBytes) {
+    static Optional<Snapshot> ofRestored(BatchExecutor host, Certificate checkpoint, int chunkBytes) {
         CheckpointStates only = new CheckpointStates(chunkBytes);
         only.freeze(host);
         only.finish();
@@ -107,7 +107,7 @@ final class CheckpointStates {
     }
 
     /** A host with a state that a quorum has signed, and the archive files of the host before. */
-    static ReplicaHost restored(Snapshot state, ReplicaHost fresh, ReplicaHost before) {
+    static BatchExecutor restored(Snapshot state, BatchExecutor fresh, BatchExecutor before) {
         fresh.archive().keepIn(before.archive().store());
         try {
             fresh.restore(state.state());

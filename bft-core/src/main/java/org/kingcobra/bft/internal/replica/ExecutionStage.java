@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.order.Certificate;
@@ -47,7 +47,7 @@ final class ExecutionStage {
     /** Decisions that wait for archive files. */
     private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
 
-    private ReplicaHost host;
+    private BatchExecutor host;
     private long nextTransferMicros = Long.MIN_VALUE;
 
     /** @param events takes what the ordering protocol must learn */
@@ -63,12 +63,12 @@ final class ExecutionStage {
         Replica self = parts.replica();
         Validation validation = parts.validation().apply(() -> host);
         order = new OrderingReplica(
-                new Replica(self.membership().knowing(host.configurations()), self.seat(), self.identity()),
+                new Replica(self.membership().knowing(host.configurations()), self.replicaId(), self.identity()),
                 parts.order(),
                 validation,
                 start.incarnation());
         transfer =
-                new StateTransfer(parts.replica().membership(), parts.replica().seat(), parts.transfer());
+                new StateTransfer(parts.replica().membership(), parts.replica().replicaId(), parts.transfer());
         reconfiguring = new Reconfiguring(parts, around, order, transfer);
         announcing = new Announcing(parts, around, order);
         accusing = new Accusing(parts, around, order, validation);
@@ -86,7 +86,7 @@ final class ExecutionStage {
         return order;
     }
 
-    ReplicaHost host() {
+    BatchExecutor host() {
         return host;
     }
 
@@ -274,7 +274,8 @@ final class ExecutionStage {
                 events.add(new Event.UpToDate()); // decisions were faster, or what follows is not kept any more
                 return;
             }
-            ReplicaHost given = CheckpointStates.restored(state, parts.newHost().get(), host);
+            BatchExecutor given =
+                    CheckpointStates.restored(state, parts.newHost().get(), host);
             OptionalLong fork = host.fork(given);
             if (fork.isPresent()) {
                 throw new ForkException(fork.getAsLong(), host.sequence());

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.ReadResults;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.ClientId;
@@ -48,7 +48,7 @@ public final class PendingReads {
 
     private record Held(ReadRequest request, long untilMicros) {}
 
-    private final Supplier<ReplicaHost> host;
+    private final Supplier<BatchExecutor> host;
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
     /** The client that was served longest ago comes first. */
@@ -57,7 +57,7 @@ public final class PendingReads {
     private long stepsLeft = ROUND_STEPS;
 
     /** @param mark empty while the replica must not answer */
-    PendingReads(Supplier<ReplicaHost> host, Supplier<Optional<ReadMark>> mark, long holdMicros) {
+    PendingReads(Supplier<BatchExecutor> host, Supplier<Optional<ReadMark>> mark, long holdMicros) {
         this.host = host;
         this.mark = mark;
         this.holdMicros = holdMicros;
@@ -108,7 +108,7 @@ public final class PendingReads {
     }
 
     private boolean answer(ReadRequest request) {
-        ReplicaHost state = host.get();
+        BatchExecutor state = host.get();
         Optional<ReadMark> current =
                 stepsLeft <= 0 || state.sequence() < request.minimum() ? Optional.empty() : mark.get();
         current.ifPresent(at -> {
@@ -116,7 +116,7 @@ public final class PendingReads {
             boolean isPermitted = state.permits(request.client());
             Reply reply = isPermitted
                     ? state.read(request.query().service(), request.query().payload())
-                    : Reply.refused(HostStatus.CLIENT_NOT_PERMITTED);
+                    : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
             stepsLeft -= READ_STEPS + (isPermitted ? state.readSteps() : 0);
             request.reply()
                     .accept(

@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.internal.transfer.StateTransfer;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -30,7 +30,7 @@ final class Reconfiguring {
     private final StateTransfer transfer;
     private final Identity identity;
     private final PeerRateLimit allowance;
-    private ImmutableSortedMap<Integer, SeatHolder> peers = ImmutableSortedMap.of();
+    private ImmutableSortedMap<Integer, Member> peers = ImmutableSortedMap.of();
     private @Nullable Membership followed;
     private long followedStable;
     private long announced = -1;
@@ -96,7 +96,7 @@ final class Reconfiguring {
         }
         followed = order.membership();
         followedStable = order.stableSequence();
-        ImmutableSortedMap<Integer, SeatHolder> table = table();
+        ImmutableSortedMap<Integer, Member> table = table();
         transfer.follow(followed, table.keySet());
         if (announced != chain().newest().number() || !table.equals(peers)) {
             announced = chain().newest().number();
@@ -110,14 +110,14 @@ final class Reconfiguring {
     }
 
     /** A removed replica stays until the second checkpoint, so that it gets the certificate of the first. */
-    private ImmutableSortedMap<Integer, SeatHolder> table() {
+    private ImmutableSortedMap<Integer, Member> table() {
         Configuration newest = chain().newest();
-        TreeMap<Integer, SeatHolder> table = new TreeMap<>();
+        TreeMap<Integer, Member> table = new TreeMap<>();
         if (!isEstablished(newest.number()) || order.stableSequence() == order.firstCheckpoint()) {
-            chain().numbered(newest.number() - 1).ifPresent(before -> table.putAll(before.seats()));
+            chain().numbered(newest.number() - 1).ifPresent(before -> table.putAll(before.members()));
         }
-        table.putAll(newest.seats());
-        table.remove(parts.replica().seat());
+        table.putAll(newest.members());
+        table.remove(parts.replica().replicaId());
         return ImmutableSortedMap.copyOfSorted(table);
     }
 
@@ -130,13 +130,13 @@ final class Reconfiguring {
     /** Whether the group no longer needs a replica whose last configuration this is. */
     private boolean isOver(Configuration last) {
         Configuration newest = chain().newest();
-        boolean isReplaced = newest.holder(parts.replica().seat()).isPresent();
+        boolean isReplaced = newest.holder(parts.replica().replicaId()).isPresent();
         return newest.number() > last.number()
                 && (isReplaced || isEstablished(newest.number()) || newest.number() > last.number() + 1);
     }
 
     /** The state has changed: takes its chain and its proposal. */
-    void read(ReplicaHost host) {
+    void read(BatchExecutor host) {
         order.learn(host.configurations());
         proposal = host.toEndorse(identity.id());
         lacksConsent = host.proposalLacksConsent();
@@ -146,7 +146,7 @@ final class Reconfiguring {
      * On a proposal that lacks this voter's endorsement, if a checkpoint of the current configuration is stable: submit
      * the endorsement, and again in each status period. So at most two configurations are needed at a time.
      */
-    void endorse(ReplicaHost host, long nowMicros) {
+    void endorse(BatchExecutor host, long nowMicros) {
         Optional<Configuration> next = proposal.filter(
                 proposed -> isEstablished(proposed.number() - 1) && order.takesPart() && !order.isDiverged());
         if (next.isEmpty()) {

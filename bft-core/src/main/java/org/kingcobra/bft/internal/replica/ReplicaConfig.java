@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.replica;
 
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Validation;
@@ -19,8 +19,8 @@ public record ReplicaConfig(
         Replica replica,
         OrderSettings order,
         TransferSettings transfer,
-        Supplier<ReplicaHost> newHost,
-        Function<Supplier<ReplicaHost>, Validation> validation) {
+        Supplier<BatchExecutor> newHost,
+        Function<Supplier<BatchExecutor>, Validation> validation) {
     private static final int SLICE_CHUNKS_MIN = 16;
 
     /** How much of a snapshot is written at a time. With one slice a batch, it is complete after so many batches. */

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.Evidence;
 import org.kingcobra.bft.internal.order.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
@@ -39,7 +39,7 @@ public interface ReplicaIo {
     default void stable(long sequence) {}
 
     /** The state is now another one, which others have given. */
-    void restored(ReplicaHost state);
+    void restored(BatchExecutor state);
 
     /** Proof that a replica is Byzantine. */
     void report(Evidence evidence);
@@ -59,7 +59,7 @@ public interface ReplicaIo {
      * @param chain for clients and other strangers
      * @param peers the other voters and learners, and a removed replica for as long as it serves
      */
-    default void configured(ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {}
+    default void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {}
 
     /** This replica was removed or replaced, and the group no longer needs it. */
     default void retired() {}

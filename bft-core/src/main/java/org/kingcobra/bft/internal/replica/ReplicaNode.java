@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
@@ -219,7 +219,7 @@ public final class ReplicaNode {
     }
 
     /** Its state, to look at; must not be changed. */
-    public ReplicaHost host() {
+    public BatchExecutor host() {
         return stage.host();
     }
 
@@ -272,7 +272,7 @@ public final class ReplicaNode {
                 && order.membership()
                         .isSignedBy(
                                 certificate,
-                                parts.replica().seat(),
+                                parts.replica().replicaId(),
                                 parts.replica().identity().id());
     }
 
@@ -291,7 +291,7 @@ public final class ReplicaNode {
     }
 
     /** Whether it would take part again if it crashed now and started from its disk: until then it counts against f, if it did before. */
-    public boolean isSeatedForGood() {
+    public boolean isDurableMember() {
         return order.takesPart() && !barrier.isStuck() && seatedAt.stream().anyMatch(barrier::isOnDisk) && hasArchive();
     }
 

@@ -21,7 +21,7 @@ import org.kingcobra.bft.internal.order.LogRecordCodec;
 import org.kingcobra.bft.internal.replica.BootPoll;
 import org.kingcobra.bft.internal.replica.BootToken;
 import org.kingcobra.bft.internal.replica.FoundingProof;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.internal.wire.BootRecord;
 import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
 import org.kingcobra.bft.internal.wire.LinkWitness;
@@ -45,7 +45,7 @@ final class BootWitness implements AutoCloseable {
     private static final String FOREIGN =
             "it belongs to another replica or another group, and was not changed: name this replica's own folder, or an empty one";
 
-    private final Member member;
+    private final Self member;
     private final Path data;
     private final Path file;
     private final FolderLock lock;
@@ -55,12 +55,12 @@ final class BootWitness implements AutoCloseable {
     private boolean wasDamaged;
 
     /** As the other, for a group that may have any history. */
-    BootWitness(Path data, Member member) throws IOException {
+    BootWitness(Path data, Self member) throws IOException {
         this(data, member, Optional.empty());
     }
 
     /** Locks the folder and reads its record. Throws if it is in use, or belongs to another replica or another history. */
-    BootWitness(Path data, Member member, Optional<Digest> history) throws IOException {
+    BootWitness(Path data, Self member, Optional<Digest> history) throws IOException {
         this.member = member;
         this.data = data;
         this.file = Files.createDirectories(data.resolve(FOLDER)).resolve("record");
@@ -80,7 +80,7 @@ final class BootWitness implements AutoCloseable {
 
     private void load() throws IOException {
         Digest group = member.genesis().groupId();
-        ByteString owner = new LogOwner(group, member.seat(), group).encode();
+        ByteString owner = new LogOwner(group, member.replicaId(), group).encode();
         Optional<BootRecord> stored = read();
         if (stored.isEmpty()) {
             wasDamaged = Files.exists(file);
@@ -88,7 +88,7 @@ final class BootWitness implements AutoCloseable {
             boolean mayBeFirst = !wasDamaged
                     && SetAsideFolder.in(data).isEmpty()
                     && !GroupFolder.hasLog(data)
-                    && isFounder(member.seat(), member.identity().id());
+                    && isFounder(member.replicaId(), member.identity().id());
 
             write(BootRecord.newBuilder()
                     .setOwner(owner)
@@ -105,8 +105,8 @@ final class BootWitness implements AutoCloseable {
         }
     }
 
-    private boolean isFounder(int seat, ClientId key) {
-        return member.genesis().replicas().indexOf(key) == seat;
+    private boolean isFounder(int replicaId, ClientId key) {
+        return member.genesis().replicas().indexOf(key) == replicaId;
     }
 
     private Optional<BootRecord> read() throws IOException {
@@ -135,7 +135,7 @@ final class BootWitness implements AutoCloseable {
     }
 
     private boolean isOwn(LogOwner owner) {
-        return owner.group().equals(member.genesis().groupId()) && owner.replica() == member.seat();
+        return owner.group().equals(member.genesis().groupId()) && owner.replica() == member.replicaId();
     }
 
     /** Without a record, only the log says whose folder this is. */
@@ -197,7 +197,7 @@ final class BootWitness implements AutoCloseable {
                 record.toBuilder().setHistory(history.bytes()).clearFoundingLog();
         proof.ifPresent(known -> changed.setFounding(known.encode()));
         if (history().isEmpty()
-                && proof.flatMap(known -> known.token(member.seat()))
+                && proof.flatMap(known -> known.token(member.replicaId()))
                         .filter(first -> !first.equals(token()))
                         .isPresent()) {
             Files.deleteIfExists(data.resolve(FirstBoot.TOKEN));
@@ -228,25 +228,25 @@ final class BootWitness implements AutoCloseable {
     }
 
     /** On a peer's token: store it if it is the first, then answer with the first. */
-    synchronized LinkWitness witness(int seat, ClientId key, ByteString token) throws IOException {
-        if (!isFounder(seat, key)) {
+    synchronized LinkWitness witness(int replicaId, ClientId key, ByteString token) throws IOException {
+        if (!isFounder(replicaId, key)) {
             return LinkWitness.getDefaultInstance();
         }
-        BootRecord witnessed = BootPoll.witnessed(record, seat, token);
+        BootRecord witnessed = BootPoll.witnessed(record, replicaId, token);
         if (!witnessed.equals(record)) {
             write(witnessed.toBuilder());
         }
-        return BootPoll.answer(record, seat);
+        return BootPoll.answer(record, replicaId);
     }
 
-    synchronized void hear(int seat, LinkWitness answer) {
+    synchronized void hear(int replicaId, LinkWitness answer) {
         if (isPending()) {
-            poll.hear(seat, answer);
+            poll.hear(replicaId, answer);
         }
     }
 
-    synchronized boolean hasHeard(int seat) {
-        return poll.hasHeard(seat);
+    synchronized boolean hasHeard(int replicaId) {
+        return poll.hasHeard(replicaId);
     }
 
     /** Ends the wait if the answers suffice. The parameters are those of {@link BootPoll#verdict}. */
@@ -256,7 +256,7 @@ final class BootWitness implements AutoCloseable {
             LOG.warn(
                     "replica {} has an empty folder, but may have voted before: it fetches the state and rejoins."
                             + " If 'kingcobra status' says that too few replicas vote, run 'kingcobra recover'",
-                    member.seat());
+                    member.replicaId());
             Files.deleteIfExists(data.resolve(FirstBoot.TOKEN));
             write(record.toBuilder().setVerdict(Verdict.LATER));
         } else if (verdict == Verdict.FIRST) {

@@ -24,7 +24,7 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.GroupStatus.SeatStatus;
+import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
@@ -41,7 +41,7 @@ import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
@@ -153,9 +153,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         later(() -> pollAgain(firstProbe, next), next.toNanos());
     }
 
-    private void onReport(int seat, LinkReport report) {
+    private void onReport(int replicaId, LinkReport report) {
         synchronized (news) {
-            reports.put(seat, report);
+            reports.put(replicaId, report);
             if (isPolling
                     && report.getNumber() >= pollFrom
                     && report.hasMark()
@@ -165,7 +165,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                                 report.getHistory(),
                                 unused ->
                                         new FirstOperationPoll(configurations().newest()));
-                poll.add(seat, LinkCodec.mark(report.getMark()), report.getFirstFree());
+                poll.add(replicaId, LinkCodec.mark(report.getMark()), report.getFirstFree());
                 poll.result().ifPresent(number -> endPoll(new Digest(report.getHistory()), number));
             }
             news.notifyAll();
@@ -204,7 +204,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 : new NotSentException(
                         "expected " + newest.size().quorum() + " ready replicas within " + timeout.toMillis() + " ms"
                                 + newest.voters().stream()
-                                        .map(seat -> "; replica " + seat + ": " + describe(seat))
+                                        .map(replicaId -> "; replica " + replicaId + ": " + describe(replicaId))
                                         .collect(Collectors.joining()));
     }
 
@@ -212,17 +212,17 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private boolean isNotPermitted() {
         Configuration newest = configurations().newest();
         long refusals = newest.voters().stream()
-                .filter(seat -> transport.problem(seat).endsWith(ClientSessions.NOT_PERMITTED))
+                .filter(replicaId -> transport.problem(replicaId).endsWith(ClientSessions.NOT_PERMITTED))
                 .count();
         return refusals >= newest.size().responsive();
     }
 
-    private String describe(int seat) {
-        LinkReport report = reports.get(seat);
+    private String describe(int replicaId) {
+        LinkReport report = reports.get(replicaId);
         if (report != null) {
             return report.hasMark() ? "ready" : "not ready";
         }
-        return transport.problem(seat).isEmpty() ? "no answer" : transport.problem(seat);
+        return transport.problem(replicaId).isEmpty() ? "no answer" : transport.problem(replicaId);
     }
 
     /** A replica lags if it does not reach, within the grace period, what f+1 replicas had executed at first. */
@@ -275,27 +275,27 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             await(POLL, areLevel);
         }
         ReportComparison compared = new ReportComparison(newest, new TreeMap<>(reports), history, reached);
-        return new GroupStatus(newest.seats().entrySet().stream()
-                .map(seat -> seatStatus(seat.getKey(), seat.getValue(), compared))
+        return new GroupStatus(newest.members().entrySet().stream()
+                .map(replicaId -> memberStatus(replicaId.getKey(), replicaId.getValue(), compared))
                 .toList());
     }
 
-    private SeatStatus seatStatus(int seat, SeatHolder holder, ReportComparison compared) {
-        String address = Optional.ofNullable(routes().get(seat))
+    private MemberStatus memberStatus(int replicaId, Member holder, ReportComparison compared) {
+        String address = Optional.ofNullable(routes().get(replicaId))
                 .map(route -> route.address().toString())
                 .orElse("");
-        LinkReport report = compared.reports().get(seat);
-        Optional<Connection> link = transport.connection(seat, lane);
+        LinkReport report = compared.reports().get(replicaId);
+        Optional<Connection> link = transport.connection(replicaId, lane);
         if (report == null || link.isEmpty()) {
-            return new SeatStatus(
-                    seat,
+            return new MemberStatus(
+                    replicaId,
                     holder.key(),
                     address,
                     holder.votes(),
                     holder.isStandby(),
                     Optional.empty(),
                     Optional.empty(),
-                    describe(seat));
+                    describe(replicaId));
         }
 
         SelfReport own = new SelfReport(
@@ -311,8 +311,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 report.getForeignPeersList(),
                 report.getDamagedFiles(),
                 report.getServicesList().stream().map(LinkCodec::service).toList());
-        return new SeatStatus(
-                seat,
+        return new MemberStatus(
+                replicaId,
                 holder.key(),
                 address,
                 holder.votes(),
@@ -330,7 +330,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             Configuration newest = configurations().newest();
             return isSettled(probe)
                     || newest.voters().stream()
-                                    .filter(seat -> hasAnswered(seat, probe))
+                                    .filter(replicaId -> hasAnswered(replicaId, probe))
                                     .count()
                             >= newest.size().responsive();
         });
@@ -344,15 +344,15 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         }
     }
 
-    private boolean hasAnswered(int seat, long probe) {
-        return reports.getOrDefault(seat, LinkReport.getDefaultInstance()).getNumber() >= probe;
+    private boolean hasAnswered(int replicaId, long probe) {
+        return reports.getOrDefault(replicaId, LinkReport.getDefaultInstance()).getNumber() >= probe;
     }
 
     /** Whether each replica has answered or is known to be out of reach. */
     private boolean isSettled(long probe) {
         return routes().keySet().stream()
-                .allMatch(seat ->
-                        hasAnswered(seat, probe) || !transport.problem(seat).isEmpty());
+                .allMatch(replicaId -> hasAnswered(replicaId, probe)
+                        || !transport.problem(replicaId).isEmpty());
     }
 
     /** An interrupt ends the wait, and stays set. */
@@ -373,16 +373,16 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private void route(ConfigurationChain chain) {
         synchronized (news) {
             reports.keySet()
-                    .removeIf(seat -> !chain.newest()
-                            .key(seat)
-                            .equals(configurations().newest().key(seat)));
-            follow(chain, chain.newest().seats(), transport);
+                    .removeIf(replicaId -> !chain.newest()
+                            .key(replicaId)
+                            .equals(configurations().newest().key(replicaId)));
+            follow(chain, chain.newest().members(), transport);
         }
     }
 
     @Override
-    void send(int seat, FrameKind kind, ByteString payload) {
-        transport.connection(seat, lane).ifPresent(link -> link.send(kind, payload));
+    void send(int replicaId, FrameKind kind, ByteString payload) {
+        transport.connection(replicaId, lane).ifPresent(link -> link.send(kind, payload));
     }
 
     @Override
@@ -401,17 +401,17 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     @Override
-    public void linked(int seat, Connection connection) {
-        restore(seat);
+    public void linked(int replicaId, Connection connection) {
+        restore(replicaId);
         synchronized (lastProbe) {
             connection.send(FrameKind.PROBE, LinkCodec.encode(lastProbe.get()));
         }
     }
 
     @Override
-    public void unlinked(int seat) {
-        reports.remove(seat);
-        client().ifPresent(open -> open.unlinked(seat));
+    public void unlinked(int replicaId) {
+        reports.remove(replicaId);
+        client().ifPresent(open -> open.unlinked(replicaId));
     }
 
     @Override
@@ -425,19 +425,19 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     @Override
-    public void fromReplica(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+    public void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
             case CONFIGURATIONS -> learn(payload);
             case EVIDENCE -> judge(payload);
 
             case BACKUP -> {
                 BackupResponse response = Wire.parse(BackupResponse.getDefaultInstance(), payload);
-                Optional.ofNullable(backupCalls.get(seat))
+                Optional.ofNullable(backupCalls.get(replicaId))
                         .filter(call -> call.number == response.getNumber())
                         .ifPresent(call -> call.response.complete(response));
             }
-            case REPORT -> onReport(seat, LinkCodec.report(payload));
-            default -> receive(seat, kind, payload);
+            case REPORT -> onReport(replicaId, LinkCodec.report(payload));
+            default -> receive(replicaId, kind, payload);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.Notice;
@@ -46,7 +46,7 @@ final class ClientSessions {
     private static final int TOPICS_GUARANTEED = 8;
 
     /** The refusal of a key that the client policy does not serve. */
-    static final String NOT_PERMITTED = HostStatus.CLIENT_NOT_PERMITTED + ": the group does not serve this key";
+    static final String NOT_PERMITTED = CoreStatus.CLIENT_NOT_PERMITTED + ": the group does not serve this key";
 
     /** Sends a replica's answers as frames. */
     record FrameSink(BiConsumer<FrameKind, ByteString> out) implements ReplySink {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.OperationId;
@@ -97,9 +97,9 @@ final class Completions {
 
     /** What an operation came to, or that nobody knows any more. */
     private static void tell(CompletableFuture<Reply> waiting, OperationId operation, Reply reply) {
-        if (reply.is(HostStatus.EXPIRED)) {
+        if (reply.is(CoreStatus.EXPIRED)) {
             waiting.completeExceptionally(IndeterminateOutcomeException.forgotten(operation));
-        } else if (reply.is(HostStatus.RESULT_FORGOTTEN)) {
+        } else if (reply.is(CoreStatus.RESULT_FORGOTTEN)) {
             waiting.completeExceptionally(new ResultForgottenException(operation, reply.effective()));
         } else {
             waiting.complete(reply);

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 
@@ -48,12 +48,12 @@ final class DirectLinks implements Links {
     }
 
     @Override
-    public synchronized void configured(int seat, ConfigurationChain known, SortedMap<Integer, SeatHolder> peers) {
+    public synchronized void configured(int replicaId, ConfigurationChain known, SortedMap<Integer, Member> peers) {
         chain = known.newest().number() > chain.newest().number() ? known : chain;
     }
 
     @Override
-    public void retired(int seat) {
-        replicas.get(seat).stop("it has retired from the group");
+    public void retired(int replicaId) {
+        replicas.get(replicaId).stop("it has retired from the group");
     }
 }

@@ -39,7 +39,7 @@ import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
@@ -103,8 +103,8 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
 
     private void watch(ReplicaShell replica) {
         replica.onStop(() -> {
-            replicas.forEach(other -> other.unlinked(replica.seat));
-            clients.values().forEach(client -> client.unlinked(replica.seat));
+            replicas.forEach(other -> other.unlinked(replica.replicaId));
+            clients.values().forEach(client -> client.unlinked(replica.replicaId));
             setTimer();
         });
     }
@@ -143,10 +143,10 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     }
 
     /** Under the lock, because the seat may be getting another replica. */
-    private boolean isNewStop(int seat) {
+    private boolean isNewStop(int replicaId) {
         synchronized (clients) {
-            String reason = replicas.get(seat).stopReason();
-            return !reason.isEmpty() && stops.add(seat, reason);
+            String reason = replicas.get(replicaId).stopReason();
+            return !reason.isEmpty() && stops.add(replicaId, reason);
         }
     }
 
@@ -238,7 +238,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
 
     @Override
     public List<ServiceStatus> services(int replica) {
-        return replicas.get(replica).look(ReplicaHost::services);
+        return replicas.get(replica).look(BatchExecutor::services);
     }
 
     @Override
@@ -266,7 +266,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     void agreeOnServicesAndTime() {
         if (engine instanceof SmartEngine) {
             replicas.stream()
-                    .map(replica -> replica.submitAsReplica(replica.look(ReplicaHost::announcement)))
+                    .map(replica -> replica.submitAsReplica(replica.look(BatchExecutor::announcement)))
                     .toList()
                     .forEach(CompletableFuture::join);
         }
@@ -301,15 +301,15 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     }
 
     @Override
-    public void start(int seat, Identity identity) {
+    public void start(int replicaId, Identity identity) {
         checkArgument(
-                configurations().newest().key(seat).equals(Optional.of(identity.id()))
+                configurations().newest().key(replicaId).equals(Optional.of(identity.id()))
                         && !instances.contains(identity.id()),
                 "expected a new key to which the authority has given seat %s",
-                seat);
+                replicaId);
         launch(
-                seat,
-                () -> ((SmartEngine) engine).start(new ReplicaShell.Member(genesis, seat, identity), newcomer -> {
+                replicaId,
+                () -> ((SmartEngine) engine).start(new ReplicaShell.Self(genesis, replicaId, identity), newcomer -> {
                     newcomer.attach(attachReplica(identity));
                     clients.forEach(newcomer.replies::attach);
                     subscriptions.forEach((sink, topic) -> newcomer.replies.subscribe(topic, sink));
@@ -325,7 +325,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
                 throw stops.reason();
             }
             start.run();
-            replicas.stream().filter(other -> other.seat != replica).forEach(other -> other.linked(replica));
+            replicas.stream().filter(other -> other.replicaId != replica).forEach(other -> other.linked(replica));
             stops.remove(replica);
         }
     }

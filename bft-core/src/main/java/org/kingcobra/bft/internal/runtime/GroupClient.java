@@ -26,8 +26,8 @@ import org.kingcobra.bft.Client.Subscription;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.NotSentException;
@@ -197,7 +197,7 @@ final class GroupClient implements Client, ReplySink {
                             leader -> group.submitTo(leader, send.envelope()),
                             () -> group.submitToAll(send.envelope()));
         } else if (effect instanceof ClientEffect.Answered<Awaited> answered) {
-            if (answered.replies().get(0).is(HostStatus.EXPIRED)) {
+            if (answered.replies().get(0).is(CoreStatus.EXPIRED)) {
                 group.refreshNumber();
             }
             completions.answer(answered);

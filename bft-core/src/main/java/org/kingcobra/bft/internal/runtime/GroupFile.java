@@ -156,7 +156,7 @@ final class GroupFile {
         first.put(
                 "keys",
                 Maps.transformValues(
-                        Configuration.first(config.genesis().replicas()).seats(),
+                        Configuration.first(config.genesis().replicas()).members(),
                         holder -> hex(holder.key().key())));
         if (!config.genesis().standbys().isEmpty()) {
             first.put(

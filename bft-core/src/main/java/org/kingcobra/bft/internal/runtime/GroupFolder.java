@@ -31,7 +31,7 @@ import org.kingcobra.bft.crypto.KeyFiles;
 import org.kingcobra.bft.crypto.KeyFiles.KeyFileException;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.LogOwner;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
@@ -61,12 +61,12 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         identities = List.copyOf(identities);
     }
 
-    static Path replica(Path group, int seat) {
-        return group.resolve("replica-" + seat);
+    static Path replica(Path group, int replicaId) {
+        return group.resolve("replica-" + replicaId);
     }
 
-    private static Path key(Path group, int seat) {
-        return group.resolve("replica-" + seat + ".p12");
+    private static Path key(Path group, int replicaId) {
+        return group.resolve("replica-" + replicaId + ".p12");
     }
 
     /**
@@ -106,8 +106,8 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
         Map<Integer, Long> logged = new TreeMap<>();
         Map<Integer, Long> accepted = new TreeMap<>();
         Map<Integer, Certificate> signed = new TreeMap<>();
-        for (int seat = 0; seat < genesis.size().n(); seat++) {
-            int id = seat;
+        for (int replicaId = 0; replicaId < genesis.size().n(); replicaId++) {
+            int id = replicaId;
             ByteString owner = new LogOwner(genesis.groupId(), id, genesis.groupId()).encode();
             try (FileStorage own = FileStorage.open(replica(path, id))) {
                 Boot.reasonForAmnesia(own, owner, durability).ifPresent(reason -> lost.put(id, reason));
@@ -159,7 +159,7 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
      * The rules of the group's first start. They decide which operations a batch executes, so a replay of the log under
      * the rules of another heap would lose acknowledged commands.
      */
-    static HostRules rules(Path folder, EngineSettings settings) {
+    static ExecutionLimits rules(Path folder, EngineSettings settings) {
         GroupConfig.Rules rules = readRules(folder);
         EngineSettings first = new EngineSettings(
                 settings.leaderTimeoutMillis(),
@@ -218,11 +218,11 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
 
     private static List<Identity> keys(Path folder, Genesis genesis) throws KeyFileException {
         List<Identity> identities = new ArrayList<>();
-        for (int seat = 0; seat < genesis.size().n(); seat++) {
-            Identity identity = KeyFiles.read(key(folder, seat), PASSWORD);
-            if (!identity.id().equals(genesis.replicas().get(seat))) {
+        for (int replicaId = 0; replicaId < genesis.size().n(); replicaId++) {
+            Identity identity = KeyFiles.read(key(folder, replicaId), PASSWORD);
+            if (!identity.id().equals(genesis.replicas().get(replicaId))) {
                 throw new GroupStartException(
-                        "expected the key of " + genesis.replicas().get(seat) + " in " + key(folder, seat)
+                        "expected the key of " + genesis.replicas().get(replicaId) + " in " + key(folder, replicaId)
                                 + ", found that of " + identity.id());
             }
             identities.add(identity);
@@ -233,20 +233,20 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static void setUp(
             Path folder, FileStorage files, Genesis genesis, List<Identity> identities, GroupOptions options)
             throws IOException, KeyFileException {
-        for (int seat = 0; seat < identities.size(); seat++) {
-            Path replica = replica(folder, seat);
+        for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
+            Path replica = replica(folder, replicaId);
             if (hasLog(replica) || !SetAsideFolder.in(replica).isEmpty()) {
                 throw new GroupStartException("expected the file " + GENESIS + " beside " + replica
                         + ", which was in use: restore it, or choose another folder");
             }
         }
-        for (int seat = 0; seat < identities.size(); seat++) {
-            try (FileStorage own = FileStorage.open(replica(folder, seat))) {
+        for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
+            try (FileStorage own = FileStorage.open(replica(folder, replicaId))) {
                 own.files().forEach(own::delete);
                 write(folder, own, () -> FirstBoot.init(own));
             }
         }
-        HostRules rules = SmartEngine.rulesForThisHeap(options, identities.size());
+        ExecutionLimits rules = SmartEngine.rulesForThisHeap(options, identities.size());
         describe(
                 folder,
                 files,
@@ -270,10 +270,10 @@ record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static void describe(
             Path folder, FileStorage files, Genesis genesis, GroupConfig.Rules rules, List<Identity> identities)
             throws IOException, KeyFileException {
-        for (int seat = 0; seat < identities.size(); seat++) {
-            Path key = key(folder, seat);
+        for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
+            Path key = key(folder, replicaId);
             Files.deleteIfExists(key); // of a set-up that did not end
-            KeyFiles.write(key, identities.get(seat), PASSWORD);
+            KeyFiles.write(key, identities.get(replicaId), PASSWORD);
             try (FileChannel written = FileChannel.open(key, StandardOpenOption.WRITE)) {
                 written.force(true);
             }

@@ -22,7 +22,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
 import org.kingcobra.bft.internal.engine.OrderingEngine.EngineProvider;
 import org.kingcobra.bft.internal.engine.OrderingEngine.EngineStartException;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
@@ -90,12 +90,13 @@ public final class GroupLauncher implements Replicas.Launcher {
         List<SmartReplica> replicas = direct.replicas;
         Links links = wrapper.apply(direct);
         SharedVerdicts verdicts = new SharedVerdicts(Ed25519.fastest());
-        Function<Member, SmartReplica> factory = member ->
+        Function<Self, SmartReplica> factory = member ->
                 new SmartReplica(member, SmartReplica.Setup.embedded(member, mounts, options, verdicts), links);
-        for (int seat = 0; seat < identities.size(); seat++) {
-            replicas.add(factory.apply(new Member(genesis, seat, identities.get(seat))));
+        for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
+            replicas.add(factory.apply(new Self(genesis, replicaId, identities.get(replicaId))));
         }
-        founders.outdated().forEach((seat, reason) -> replicas.get(seat).distrustFiles(reason));
+        founders.outdated()
+                .forEach((replicaId, reason) -> replicas.get(replicaId).distrustFiles(reason));
         boolean isStarted = false;
         try {
             OrderingEngine engine = new SmartEngine(direct, factory, links, options);
@@ -120,7 +121,8 @@ public final class GroupLauncher implements Replicas.Launcher {
             UnaryOperator<Links> wrapper) {
         Links links = wrapper.apply(new DirectLinks(genesis)); // the engine has links of its own
         List<ReplicaRuntime> replicas = IntStream.range(0, identities.size())
-                .mapToObj(seat -> new ReplicaRuntime(new Member(genesis, seat, identities.get(seat)), mounts, links))
+                .mapToObj(replicaId ->
+                        new ReplicaRuntime(new Self(genesis, replicaId, identities.get(replicaId)), mounts, links))
                 .toList();
         return new EmbeddedGroup(
                 genesis, replicas, start(replicas, options.engine().orElseThrow(), options.settings()), options);

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.Founding;
 import org.kingcobra.bft.internal.replica.FoundingProof;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.internal.wire.LinkHistory;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
@@ -43,7 +43,7 @@ final class HistoryWatch implements Founding.Io {
      */
     private record Announcement(Optional<Digest> history, Optional<FoundingProof> proof) {}
 
-    private final Member member;
+    private final Self member;
     private final BootWitness boots;
     private final OrderSettings timers;
     private final BiConsumer<Integer, ByteString> foundingLinks;
@@ -58,13 +58,12 @@ final class HistoryWatch implements Founding.Io {
     private Optional<Founding> founding = Optional.empty();
 
     /** The links take a replica id and a message of the founding. */
-    HistoryWatch(
-            Member member, BootWitness boots, OrderSettings timers, BiConsumer<Integer, ByteString> foundingLinks) {
+    HistoryWatch(Self member, BootWitness boots, OrderSettings timers, BiConsumer<Integer, ByteString> foundingLinks) {
         this.member = member;
         this.boots = boots;
         this.timers = timers;
         this.foundingLinks = foundingLinks;
-        tokens.put(member.seat(), boots.token());
+        tokens.put(member.replicaId(), boots.token());
     }
 
     /** This replica's announcement. */
@@ -93,7 +92,7 @@ final class HistoryWatch implements Founding.Io {
         } else if (foreign.add(peer)) {
             LOG.warn(
                     "replica {} is in history {}, but replica {} announces history {}: they exchange no messages. Run 'kingcobra status'",
-                    member.seat(),
+                    member.replicaId(),
                     boots.history().get().abbreviated(),
                     peer,
                     history.get().abbreviated());

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.FormatVersion;
 
@@ -42,8 +42,8 @@ public interface Links {
     }
 
     /** As {@code ReplicaIo.configured}, for the replica in this seat. */
-    default void configured(int seat, ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {}
+    default void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {}
 
     /** The replica in this seat has left the group. */
-    default void retired(int seat) {}
+    default void retired(int replicaId) {}
 }

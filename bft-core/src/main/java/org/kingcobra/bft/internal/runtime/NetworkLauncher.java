@@ -26,7 +26,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
@@ -45,7 +45,8 @@ public final class NetworkLauncher implements Replicas.Networking {
     public GroupConfig.Rules rules(long heapBytes) {
         checkArgument(heapBytes >= HEAP_BYTES_MIN, "expected a heap of at least %s MiB", HEAP_BYTES_MIN >> 20);
         int envelopeBytes = (int) Math.min(Limits.ENVELOPE_BYTES_MAX, heapBytes / ENVELOPES_PER_HEAP);
-        HostRules host = SmartEngine.rulesForBatches(heapBytes, envelopeBytes).withinHeap(heapBytes);
+        ExecutionLimits host =
+                SmartEngine.rulesForBatches(heapBytes, envelopeBytes).withinHeap(heapBytes);
         return SmartEngine.groupRules(host, EngineSettings.DEFAULT.batchEnvelopesMax(), envelopeBytes);
     }
 
@@ -83,7 +84,7 @@ public final class NetworkLauncher implements Replicas.Networking {
             throw new GroupStartException("cannot make the folder " + folder + ": " + e, e);
         }
         config.saveIdentity(GroupConfig.AUTHORITY, authority);
-        addresses.keySet().forEach(seat -> config.saveIdentity("replica-" + seat, keys.get(seat)));
+        addresses.keySet().forEach(replicaId -> config.saveIdentity("replica-" + replicaId, keys.get(replicaId)));
         save(config, file);
         return config;
     }

@@ -41,8 +41,8 @@ import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.backup.LogOwner;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.net.NetworkThreads;
 import org.kingcobra.bft.internal.net.TlsContexts;
@@ -50,7 +50,7 @@ import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.order.Certificate;
 import org.kingcobra.bft.internal.order.MessageCodec;
 import org.kingcobra.bft.internal.runtime.HeapShares.Room;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHistory;
@@ -115,7 +115,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     private NetworkReplica(
             GroupConfig config,
-            Member member,
+            Self member,
             SmartReplica.Setup setup,
             ConnectionLimits limits,
             TlsContexts tls,
@@ -124,7 +124,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             EngineSettings engine) {
         this.wrapper = wrapper;
         Transport.Settings settings = new Transport.Settings(
-                "replica " + member.seat(),
+                "replica " + member.replicaId(),
                 List.of(Lane.ORDER_LANE, Lane.STATE_LANE),
                 limits,
                 Math.max(config.rules().envelopeBytesMax(), 2 * Limits.UNORDERED_QUERY_BYTES_MAX));
@@ -142,8 +142,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     static ReplicaServer join(
             GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         InetSocketAddress address = listenAddress(config, id, options);
-        Member member =
-                new Member(config.genesis(), id, options.identity().orElseGet(() -> config.identity("replica-" + id)));
+        Self member =
+                new Self(config.genesis(), id, options.identity().orElseGet(() -> config.identity("replica-" + id)));
         checkKey(config.chain(), id, member.identity().id());
         Path data = options.data().orElse(GroupFolder.replica(config.keyFolder(), id));
         SmartReplica.Setup setup = SmartReplica.Setup.networked(config, id, options, data, mounts);
@@ -185,9 +185,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     /** A key that the chain does not know may have been added since. */
     private static void checkKey(ConfigurationChain chain, int id, ClientId key) {
         chain.lastWith(key).ifPresent(last -> {
-            if (last.seatOf(key) != id) {
+            if (last.replicaIdOf(key) != id) {
                 throw new GroupStartException(
-                        "expected the key of replica " + id + ", got that of replica " + last.seatOf(key));
+                        "expected the key of replica " + id + ", got that of replica " + last.replicaIdOf(key));
             }
             if (!chain.newest().key(id).orElse(key).equals(key)) {
                 throw new GroupStartException(
@@ -311,18 +311,20 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
         if (!replica.isStarted()) {
             load();
-            endpoint.transport.linkedSeats().forEach(this::announceHistory);
+            endpoint.transport.linkedReplicas().forEach(this::announceHistory);
         }
         replica.monitor.setOutnumbered(histories.isOutnumbered(group));
         histories.reasonToStop(group).ifPresent(reason -> {
             replica.close(); // In good order, so that its log holds all votes in mode ASYNC too.
-            endpoint.transport.linkedSeats().forEach(this::announceHistory); // So that 'status' can say why it is gone.
+            endpoint.transport
+                    .linkedReplicas()
+                    .forEach(this::announceHistory); // So that 'status' can say why it is gone.
             replica.halt(reason);
         });
         compareShownVotes();
         if (hasWaited && !isCleared && replica.isRunning()) {
             isCleared = true;
-            endpoint.transport.linkedSeats().forEach(replica::linked);
+            endpoint.transport.linkedReplicas().forEach(replica::linked);
         }
     }
 
@@ -343,7 +345,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 replica.end();
                 replica.distrustFiles(ReplicaDisk.forgotten(vote));
                 load();
-                endpoint.transport.linkedSeats().forEach(replica::linked);
+                endpoint.transport.linkedReplicas().forEach(replica::linked);
             }
         }
     }
@@ -407,21 +409,23 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     }
 
     @Override
-    public void witness(int seat, ClientId key, ByteString token) {
+    public void witness(int replicaId, ClientId key, ByteString token) {
         bootWork.execute(() -> {
             try {
                 endpoint.send(
-                        seat, FrameKind.WITNESS, boots.witness(seat, key, token).toByteString());
+                        replicaId,
+                        FrameKind.WITNESS,
+                        boots.witness(replicaId, key, token).toByteString());
             } catch (IOException e) {
-                LOG.warn("replica {} cannot record the boot of replica {}: {}", id(), seat, e.toString());
+                LOG.warn("replica {} cannot record the boot of replica {}: {}", id(), replicaId, e.toString());
             }
-            guarded(() -> histories.onToken(seat, token));
+            guarded(() -> histories.onToken(replicaId, token));
         });
     }
 
     @Override
-    public void hear(int seat, LinkWitness answer) {
-        bootWork.execute(() -> boots.hear(seat, answer));
+    public void hear(int replicaId, LinkWitness answer) {
+        bootWork.execute(() -> boots.hear(replicaId, answer));
     }
 
     @Override
@@ -443,7 +447,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     @Override
     public int id() {
-        return replica.seat;
+        return replica.replicaId;
     }
 
     private boolean isReady() {
@@ -453,7 +457,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     @Override
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         long beganNanos = System.nanoTime();
-        while (!isReady() || !endpoint.isLevel(replica.look(ReplicaHost::sequence))) {
+        while (!isReady() || !endpoint.isLevel(replica.look(BatchExecutor::sequence))) {
             if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(timeout) >= 0
                     || stopped.await(TIMER_MILLIS, TimeUnit.MILLISECONDS)) {
                 return false;

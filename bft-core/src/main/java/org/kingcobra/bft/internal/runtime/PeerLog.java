@@ -23,13 +23,13 @@ final class PeerLog {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
     private static final String REFUSED = "replica {} refused a message of replica {}: {}";
 
-    private final int seat;
+    private final int replicaId;
     private final ReplicaMonitor monitor;
     private final Map<Optional<ClientId>, ReplicaFault> proofs = new ConcurrentHashMap<>();
     private final Set<Map.Entry<Integer, Refusal>> warned = ConcurrentHashMap.newKeySet();
 
     PeerLog(ReplicaMonitor monitor) {
-        this.seat = monitor.replica();
+        this.replicaId = monitor.replica();
         this.monitor = monitor;
     }
 
@@ -39,15 +39,15 @@ final class PeerLog {
             monitor.note(peer, Conduct.INVALID_MESSAGE);
         }
         if (reason.isSuspicious() && warned.add(Map.entry(peer, reason))) {
-            LOG.warn(REFUSED, seat, peer, reason);
+            LOG.warn(REFUSED, replicaId, peer, reason);
         } else {
-            LOG.debug(REFUSED, seat, peer, reason);
+            LOG.debug(REFUSED, replicaId, peer, reason);
         }
     }
 
     void suspect(int peer, String why) {
         monitor.note(peer, Conduct.SUSPICION);
-        LOG.warn("replica {} distrusts replica {}: {}", seat, peer, why);
+        LOG.warn("replica {} distrusts replica {}: {}", replicaId, peer, why);
     }
 
     /** Keeps the first proof against each key. */
@@ -55,7 +55,7 @@ final class PeerLog {
         ReplicaFault fault = fault(evidence, MessageCodec.encode(evidence, membership));
         monitor.note(fault.replica(), Conduct.PROOF);
         if (proofs.putIfAbsent(evidence.accusedKey(membership.chain()), fault) == null) {
-            LOG.warn("replica {} has proof that replica {} is faulty: {}", seat, fault.replica(), fault.kind());
+            LOG.warn("replica {} has proof that replica {} is faulty: {}", replicaId, fault.replica(), fault.kind());
         }
     }
 

@@ -36,7 +36,7 @@ import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
@@ -76,10 +76,10 @@ abstract class RemoteGroup implements GroupAccess {
     }
 
     /** Sends a frame to one replica, if it has a link. */
-    abstract void send(int seat, FrameKind kind, ByteString payload);
+    abstract void send(int replicaId, FrameKind kind, ByteString payload);
 
     final void broadcast(FrameKind kind, ByteString payload) {
-        routes.keySet().forEach(seat -> send(seat, kind, payload));
+        routes.keySet().forEach(replicaId -> send(replicaId, kind, payload));
     }
 
     final GroupClient open(Identity identity, ClientOptions options, Room room, long instance) {
@@ -97,33 +97,33 @@ abstract class RemoteGroup implements GroupAccess {
     }
 
     /** Routes the transport to these seats. An address that the group has ordered overrides that of the file. */
-    final void follow(ConfigurationChain newer, Map<Integer, SeatHolder> seats, Transport transport) {
+    final void follow(ConfigurationChain newer, Map<Integer, Member> seats, Transport transport) {
         SortedMap<Integer, Transport.Route> found = new TreeMap<>();
-        seats.forEach((seat, holder) -> address(seat, holder)
-                .ifPresent(address -> found.put(seat, new Transport.Route(holder.key(), address))));
+        seats.forEach((replicaId, holder) -> address(replicaId, holder)
+                .ifPresent(address -> found.put(replicaId, new Transport.Route(holder.key(), address))));
         sequences
                 .keySet()
-                .removeIf(
-                        seat -> !chain.newest().key(seat).equals(newer.newest().key(seat)));
+                .removeIf(replicaId ->
+                        !chain.newest().key(replicaId).equals(newer.newest().key(replicaId)));
         chain = newer;
         routes = found;
         transport.route(found);
     }
 
-    private Optional<Address> address(int seat, SeatHolder holder) {
+    private Optional<Address> address(int replicaId, Member holder) {
         try {
             if (!holder.address().isEmpty()) {
                 return Optional.of(Address.parse(holder.address()));
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("the address of replica {} is unusable, so move it: {}", seat, e.getMessage());
+            LOG.warn("the address of replica {} is unusable, so move it: {}", replicaId, e.getMessage());
         }
-        return Optional.ofNullable(config.addresses().get(seat));
+        return Optional.ofNullable(config.addresses().get(replicaId));
     }
 
     /** Without links to f+1 replicas, the chain may be out of date. The file may know newer addresses. */
     final void searchIfLost(Transport transport) {
-        if (transport.linkedSeats().size() < chain.newest().size().oneCorrect()) {
+        if (transport.linkedReplicas().size() < chain.newest().size().oneCorrect()) {
             config.addresses().values().stream()
                     .filter(address -> routes.values().stream()
                             .noneMatch(route -> route.address().equals(address)))
@@ -138,11 +138,11 @@ abstract class RemoteGroup implements GroupAccess {
     }
 
     /** Repeats what the replica's earlier connection may have lost. */
-    final void restore(int seat) {
+    final void restore(int replicaId) {
         synchronized (topics) {
-            topics.keySet().forEach(topic -> send(seat, FrameKind.SUBSCRIBE, ByteString.copyFromUtf8(topic)));
+            topics.keySet().forEach(topic -> send(replicaId, FrameKind.SUBSCRIBE, ByteString.copyFromUtf8(topic)));
         }
-        sinks().forEach(sink -> sink.linked(seat));
+        sinks().forEach(sink -> sink.linked(replicaId));
     }
 
     private Stream<ReplySink> sinks() {
@@ -164,28 +164,28 @@ abstract class RemoteGroup implements GroupAccess {
         done.run();
     }
 
-    final void receive(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+    final void receive(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         if (kind == FrameKind.HEARTBEAT) {
-            reached(seat, LinkCodec.number(payload));
+            reached(replicaId, LinkCodec.number(payload));
         } else if (client.isPresent()) {
             GroupClient receiver = client.get();
             switch (kind) {
-                case REPLY -> receiver.receive(seat, Wire.parse(SignedReply.getDefaultInstance(), payload));
-                case BUSY -> receiver.notice(seat, LinkCodec.busy(receiver.instance(), payload));
-                case LEADER -> receiver.notice(seat, LinkCodec.leader(payload));
-                case READ_REPLY -> receiver.notice(seat, LinkCodec.readReply(payload));
+                case REPLY -> receiver.receive(replicaId, Wire.parse(SignedReply.getDefaultInstance(), payload));
+                case BUSY -> receiver.notice(replicaId, LinkCodec.busy(receiver.instance(), payload));
+                case LEADER -> receiver.notice(replicaId, LinkCodec.leader(payload));
+                case READ_REPLY -> receiver.notice(replicaId, LinkCodec.readReply(payload));
                 case EVENT -> {
                     LinkEvent event = Wire.parse(LinkEvent.getDefaultInstance(), payload);
                     topics.getOrDefault(event.getTopic(), Set.of())
-                            .forEach(sink -> sink.receive(seat, event.getReply()));
+                            .forEach(sink -> sink.receive(replicaId, event.getReply()));
                 }
                 default -> throw LinkCodec.unexpected(kind);
             }
         }
     }
 
-    private synchronized void reached(int seat, long executed) {
-        sequences.put(seat, executed);
+    private synchronized void reached(int replicaId, long executed) {
+        sequences.put(replicaId, executed);
         Configuration newest = chain.newest();
         newest.voters().stream()
                 .map(voter -> sequences.getOrDefault(voter, 0L))
@@ -212,7 +212,7 @@ abstract class RemoteGroup implements GroupAccess {
     final void judge(ByteString evidence) throws InvalidProtocolBufferException {
         ClientId convicted = HostValidation.convicted(evidence, chain, signatures())
                 .orElseThrow(() -> new InvalidProtocolBufferException("expected evidence that convicts a replica"));
-        if (chain.newest().seatOf(convicted) < 0) {
+        if (chain.newest().replicaIdOf(convicted) < 0) {
             return; // A retired key may sign anything, and its seat may have a successor.
         }
         proofs.putIfAbsent(

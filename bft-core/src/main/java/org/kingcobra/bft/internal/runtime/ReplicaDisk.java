@@ -61,7 +61,7 @@ final class ReplicaDisk {
      */
     Boot start(ReplicaConfig parts) {
         Membership membership = parts.replica().membership();
-        ByteString owner = new LogOwner(membership.group(), parts.replica().seat(), membership.history()).encode();
+        ByteString owner = new LogOwner(membership.group(), parts.replica().replicaId(), membership.history()).encode();
         LogSettings log =
                 new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES).writing(format);
         Digest nonce = new Digest(Identities.nonce());

@@ -15,8 +15,8 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.order.Refusal;
 import org.kingcobra.bft.internal.replica.BootToken;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -35,7 +35,7 @@ import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -50,10 +50,10 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         ByteString bootToken();
 
         /** A peer has sent its boot token. */
-        void witness(int seat, ClientId key, ByteString token);
+        void witness(int replicaId, ClientId key, ByteString token);
 
         /** A peer has answered this replica's boot token. */
-        void hear(int seat, LinkWitness answer);
+        void hear(int replicaId, LinkWitness answer);
 
         /** Sends a peer this replica's history, and the newest vote of that peer that it holds. */
         void announceHistory(int peer);
@@ -95,7 +95,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     ReplicaEndpoint(
             GroupConfig config,
-            Member member,
+            Self member,
             SmartReplica.Setup setup,
             Workers workers,
             Owner owner,
@@ -111,7 +111,10 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     /** Until the node runs and names its peers, they are those of the chain. */
     void followChain(ConfigurationChain chain) {
-        follow(chain, Maps.filterKeys(chain.newest().seats(), seat -> seat != replica.seat), transport);
+        follow(
+                chain,
+                Maps.filterKeys(chain.newest().members(), replicaId -> replicaId != replica.replicaId),
+                transport);
     }
 
     /**
@@ -128,7 +131,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 && node.hasArchive()
                 && node.host().agreedTimeMicros() > 0
                 && 1
-                                + transport.linkedSeats().stream()
+                                + transport.linkedReplicas().stream()
                                         .filter(newest::votes)
                                         .filter(this::isInOwnHistory)
                                         .count()
@@ -146,21 +149,21 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     boolean isOfAnother(Address address) {
-        return !address.equals(config.addresses().get(replica.seat));
+        return !address.equals(config.addresses().get(replica.replicaId));
     }
 
     @Override
-    void send(int seat, FrameKind kind, ByteString payload) {
+    void send(int replicaId, FrameKind kind, ByteString payload) {
         transport
-                .connection(seat, kind == FrameKind.TRANSFER ? Lane.STATE_LANE : Lane.ORDER_LANE)
-                .or(() -> transport.connection(seat, Lane.ORDER_LANE))
+                .connection(replicaId, kind == FrameKind.TRANSFER ? Lane.STATE_LANE : Lane.ORDER_LANE)
+                .or(() -> transport.connection(replicaId, Lane.ORDER_LANE))
                 .ifPresent(link -> link.send(kind, payload));
     }
 
     @Override
     public void submitToAll(ByteString envelope) {
         super.submitToAll(envelope);
-        replica.receive(new Input.Request(replica.seat, envelope, Inbox.Sender.LOCAL));
+        replica.receive(new Input.Request(replica.replicaId, envelope, Inbox.Sender.LOCAL));
     }
 
     @Override
@@ -169,8 +172,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
-    public boolean isLinked(int seat) {
-        return transport.connection(seat, Lane.ORDER_LANE).isPresent();
+    public boolean isLinked(int replicaId) {
+        return transport.connection(replicaId, Lane.ORDER_LANE).isPresent();
     }
 
     @Override
@@ -201,66 +204,68 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
-    public void linked(int seat, Connection connection) {
+    public void linked(int replicaId, Connection connection) {
         replica.replies.attach(ClientInstance.sole(connection.key()), new ClientSessions.FrameSink(connection::send));
         connection.send(FrameKind.HEARTBEAT, LinkCodec.encode(replica.executed()));
         connection.send(FrameKind.BOOT_TOKEN, owner.bootToken());
-        owner.announceHistory(seat);
-        replica.linked(seat);
-        restore(seat);
+        owner.announceHistory(replicaId);
+        replica.linked(replicaId);
+        restore(replicaId);
     }
 
     @Override
-    public void unlinked(int seat) {
-        replica.unlinked(seat);
-        owner.unlinked(seat);
+    public void unlinked(int replicaId) {
+        replica.unlinked(replicaId);
+        owner.unlinked(replicaId);
     }
 
     @Override
-    public void fromReplica(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+    public void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
             case BOOT_TOKEN ->
                 owner.witness(
-                        seat, requireNonNull(routes().get(seat)).key(), LinkCodec.sized(payload, BootToken.BYTES));
-            case WITNESS -> owner.hear(seat, Wire.parse(LinkWitness.getDefaultInstance(), payload));
+                        replicaId,
+                        requireNonNull(routes().get(replicaId)).key(),
+                        LinkCodec.sized(payload, BootToken.BYTES));
+            case WITNESS -> owner.hear(replicaId, Wire.parse(LinkWitness.getDefaultInstance(), payload));
             case HISTORY ->
                 owner.onHistory(
-                        seat,
+                        replicaId,
                         Wire.parse(LinkHistory.getDefaultInstance(), LinkCodec.atMost(payload, HISTORY_BYTES_MAX)));
-            case FOUNDING -> owner.onFounding(seat, payload);
+            case FOUNDING -> owner.onFounding(replicaId, payload);
             default -> {
-                if (isInOwnHistory(seat)) {
-                    fromPeer(seat, kind, payload);
+                if (isInOwnHistory(replicaId)) {
+                    fromPeer(replicaId, kind, payload);
                 }
             }
         }
     }
 
-    private void fromPeer(int seat, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
+    private void fromPeer(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
-            case ORDERING -> enqueue(seat, Links.Topic.ORDER, payload);
-            case TRANSFER -> enqueue(seat, Links.Topic.STATE, payload);
-            case REQUEST -> request(seat, payload);
-            case CHAIN_HEAD -> replica.monitor.heard(seat, LinkCodec.chainHead(payload));
-            default -> receive(seat, kind, payload);
+            case ORDERING -> enqueue(replicaId, Links.Topic.ORDER, payload);
+            case TRANSFER -> enqueue(replicaId, Links.Topic.STATE, payload);
+            case REQUEST -> request(replicaId, payload);
+            case CHAIN_HEAD -> replica.monitor.heard(replicaId, LinkCodec.chainHead(payload));
+            default -> receive(replicaId, kind, payload);
         }
     }
 
     /** A peer's link carries its own envelopes only. A peer is never banned: it stays within its share of the inbox. */
-    private void request(int seat, ByteString envelope) {
-        Transport.Route route = routes().get(seat);
+    private void request(int replicaId, ByteString envelope) {
+        Transport.Route route = routes().get(replicaId);
         if (route != null && EnvelopeCheck.names(envelope, route.key())) {
-            replica.receive(
-                    new Input.Request(seat, envelope, () -> replica.peers.refused(seat, Refusal.INVALID_SIGNATURE)));
+            replica.receive(new Input.Request(
+                    replicaId, envelope, () -> replica.peers.refused(replicaId, Refusal.INVALID_SIGNATURE)));
         } else {
-            replica.peers.refused(seat, Refusal.MALFORMED);
+            replica.peers.refused(replicaId, Refusal.MALFORMED);
         }
     }
 
-    private void enqueue(int seat, Links.Topic topic, ByteString payload) {
-        Transport.Route route = routes().get(seat);
-        if (route != null && ordersWith(seat)) {
-            replica.receive(new Input.Frame(seat, Optional.of(route.key()), topic, payload));
+    private void enqueue(int replicaId, Links.Topic topic, ByteString payload) {
+        Transport.Route route = routes().get(replicaId);
+        if (route != null && ordersWith(replicaId)) {
+            replica.receive(new Input.Frame(replicaId, Optional.of(route.key()), topic, payload));
         }
     }
 
@@ -276,7 +281,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public boolean isOperator(ClientId key) {
-        return configurations().newest().seatOf(key) >= 0
+        return configurations().newest().replicaIdOf(key) >= 0
                 || configurations().newest().isAuthorityKey(key);
     }
 
@@ -299,12 +304,12 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     private void serveBackup(Connection connection, BackupRequest request) {
         Configuration newest = configurations().newest();
         BackupResponse.Builder nothing = BackupResponse.newBuilder().setNumber(request.getNumber());
-        int seat = newest.seatOf(connection.key());
-        if (seat < 0 && !newest.isAuthorityKey(connection.key())) {
+        int replicaId = newest.replicaIdOf(connection.key());
+        if (replicaId < 0 && !newest.isAuthorityKey(connection.key())) {
             nothing.setRefusal("key " + connection.key().abbreviated()
                     + " belongs neither to the authority nor to a replica: use one that does");
         } else if (owner.isCleared()) {
-            var unused = replica.answerBackup(seat < 0 ? SmartReplica.AUTHORITY : seat, request)
+            var unused = replica.answerBackup(replicaId < 0 ? SmartReplica.AUTHORITY : replicaId, request)
                     .thenAccept(response ->
                             transport.execute(() -> connection.send(FrameKind.BACKUP, response.toByteString())));
             return;
@@ -323,7 +328,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 .addAllForeignPeers(owner.foreignPeers())
                 .setChainHead(genesis().groupId().bytes())
                 .setLeader(-1)
-                .setLinkedPeers(transport.linkedSeats().size());
+                .setLinkedPeers(transport.linkedReplicas().size());
         ClientId asker = connection.key();
         if (connection.hello().getLane() == Lane.MONITOR_LANE && (health == Health.BUSY || health == Health.STUCK)) {
             ReplicaMonitor.ChainHead last = replica.monitor.lastHead();
@@ -340,7 +345,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     /** Without a mark no client begins. So even the first command runs at an agreed time. */
     private ByteString complete(LinkReport.Builder report, ReplicaNode node, ClientId asker) {
-        ReplicaHost host = node.host();
+        BatchExecutor host = node.host();
         node.order().ifPresent(order -> {
             report.setLeader(order.leader());
             order.readMark()
@@ -372,9 +377,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
-    public void afterFrames(int seat, Runnable task) {
+    public void afterFrames(int replicaId, Runnable task) {
         Runnable rest = () -> afterReplies(() -> owner.afterBootFrames(task));
-        if (!replica.afterInputs(seat, node -> rest.run())) {
+        if (!replica.afterInputs(replicaId, node -> rest.run())) {
             rest.run();
         }
     }
@@ -416,7 +421,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         }
 
         @Override
-        public void configured(int seat, ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
+        public void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {
             transport.execute(() -> {
                 Collection<Transport.Route> before = routes().values();
                 follow(chain, peers, transport);
@@ -432,7 +437,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         }
 
         @Override
-        public void retired(int seat) {
+        public void retired(int replicaId) {
             owner.retired();
         }
     }

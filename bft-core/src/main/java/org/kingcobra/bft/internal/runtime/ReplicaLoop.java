@@ -20,15 +20,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostValidation;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FileDescriptors;
@@ -49,7 +49,7 @@ import org.kingcobra.bft.internal.runtime.ReplicaShell.StateTime;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
@@ -76,7 +76,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     private final ReentrantLock lock = new ReentrantLock(true);
 
     private final SmartReplica shell;
-    private final int seat;
+    private final int replicaId;
     private final ReplicaDisk disk;
     private final Inbox inbox;
     private final RecallQuota recalls = new RecallQuota();
@@ -102,21 +102,21 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     ReplicaLoop(SmartReplica shell, Genesis genesis, SmartReplica.Setup setup) {
         this.shell = shell;
-        seat = shell.seat;
+        replicaId = shell.replicaId;
         disk = setup.disk();
         inbox = new Inbox(setup.inboxBytes());
-        thread = ServiceThread.ordinary(seat, this, shell.network);
+        thread = ServiceThread.ordinary(replicaId, this, shell.network);
 
         envelopes = new CheckedEnvelopes(
                 new EnvelopeCheck(genesis.groupId(), setup.signatures(), setup.envelopeBytesMax()), setup.inboxBytes());
         Membership membership =
                 Membership.first(setup.group().chain(), setup.signatures()).inHistory(shell.replies.history());
-        Supplier<ReplicaHost> newHost = () -> ReplicaHost.upgradable(
+        Supplier<BatchExecutor> newHost = () -> BatchExecutor.upgradable(
                         genesis, envelopes.decided(), setup.mounts(), setup.rules(), setup.signatures())
                 .inHistory(membership.history());
 
         parts = new ReplicaConfig(
-                new Replica(membership, seat, shell.replies.identity()),
+                new Replica(membership, replicaId, shell.replies.identity()),
                 setup.settings(),
                 TransferSettings.DEFAULT,
                 newHost,
@@ -160,7 +160,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
             node.handOver(nowMicros());
         });
         if (isAlive && !Uninterruptibles.awaitUninterruptibly(handedOver, timeoutMicros, TimeUnit.MICROSECONDS)) {
-            LOG.warn("replica {} stops although no other replica has taken the lead", seat);
+            LOG.warn("replica {} stops although no other replica has taken the lead", replicaId);
         }
     }
 
@@ -195,7 +195,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
             shell.halt("its thread was interrupted");
         } catch (Throwable thrown) {
             if (isAlive) {
-                LOG.error("replica {} stops", seat, thrown);
+                LOG.error("replica {} stops", replicaId, thrown);
                 shell.halt("batch " + (node.host().sequence() + 1) + " or a message before it failed: " + thrown);
             }
         } finally {
@@ -274,7 +274,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         if (!node.host().archive().hasLost()) {
             throw cause; // The device has failed, so another start would end alike.
         }
-        LOG.warn("replica {} starts again from its log: {}", seat, cause.getMessage());
+        LOG.warn("replica {} starts again from its log: {}", replicaId, cause.getMessage());
         node.stop();
         Boot start = disk.start(parts);
         start.repairs().forEach(this::damaged);
@@ -322,7 +322,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         if (input instanceof Input.Request request) {
             submit(request.bytes(), request.sender());
         } else if (input instanceof Input.Frame frame && frame.isStale(peerKeys)) {
-            LOG.debug("replica {} drops a frame of a key that has lost seat {}", seat, frame.from());
+            LOG.debug("replica {} drops a frame of a key that has lost seat {}", replicaId, frame.from());
         } else if (input instanceof Input.Frame frame && frame.topic() == Links.Topic.STATE) {
             TransferCodec.decode(frame.bytes())
                     .ifPresentOrElse(
@@ -389,7 +389,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     private void transmit(int to, Links.Topic topic, ByteString bytes) {
         if (isAlive) {
-            shell.links.send(seat, to, topic, bytes);
+            shell.links.send(replicaId, to, topic, bytes);
         }
     }
 
@@ -416,7 +416,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     public Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
         shell.network.flush(); // Peers may need this replica's vote for the same batch.
         shell.monitor.executing(batch);
-        return ServiceThread.callFromOrdinary(seat, batch, execution);
+        return ServiceThread.callFromOrdinary(replicaId, batch, execution);
     }
 
     @Override
@@ -436,7 +436,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
                     .switched()
                     .forEach(service -> LOG.info(
                             "replica {} runs version {} of the service {} from batch {}",
-                            seat,
+                            replicaId,
                             service.versionInForce(),
                             service.name(),
                             service.sinceSequence()));
@@ -444,22 +444,22 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
     }
 
     @Override
-    public void restored(ReplicaHost state) {
+    public void restored(BatchExecutor state) {
         shell.monitor.restored(state.sequence());
         shell.monitor.reached(StateTime.of(state));
     }
 
     @Override
-    public void configured(ConfigurationChain chain, SortedMap<Integer, SeatHolder> peers) {
+    public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
         shell.replies.follow(chain.newest());
-        peerKeys = Map.copyOf(Maps.transformValues(peers, SeatHolder::key));
+        peerKeys = Map.copyOf(Maps.transformValues(peers, Member::key));
         shell.monitor.configured(peerKeys);
-        shell.links.configured(seat, chain, peers);
+        shell.links.configured(replicaId, chain, peers);
     }
 
     @Override
     public void retired() {
-        shell.links.retired(seat);
+        shell.links.retired(replicaId);
     }
 
     @Override
@@ -474,7 +474,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
 
     @Override
     public void warn(String what) {
-        LOG.warn("replica {} {}", seat, what);
+        LOG.warn("replica {} {}", replicaId, what);
     }
 
     @Override
@@ -493,7 +493,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
         if (rejoining.isDone() && isAlive && shell.hasClient()) {
             try {
                 rejoining = shell.submitAsReplica(command).thenApply(reply -> {
-                    if (reply.is(HostStatus.REJOINED_TOO_SOON)) { // an idle group gets there by being asked
+                    if (reply.is(CoreStatus.REJOINED_TOO_SOON)) { // an idle group gets there by being asked
                         happenSoon(() -> {
                             rejoining = CompletableFuture.completedFuture(reply);
                             rejoin(command, operation);
@@ -502,7 +502,7 @@ final class ReplicaLoop implements ReplicaIo, Runnable {
                     return reply;
                 });
             } catch (ClientException e) {
-                LOG.debug("the group ended while replica {} was to rejoin", seat);
+                LOG.debug("the group ended while replica {} was to rejoin", replicaId);
             }
         }
     }

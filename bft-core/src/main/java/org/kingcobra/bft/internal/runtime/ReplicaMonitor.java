@@ -49,11 +49,11 @@ final class ReplicaMonitor implements ReplicaMetrics {
         static final ChainHead NONE = new ChainHead(0, Digest.ZERO);
     }
 
-    private final int seat;
+    private final int replicaId;
     private final LongSupplier clockMicros;
     private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
     private final AtomicLongArray levels = new AtomicLongArray(Level.values().length);
-    private final Map<Integer, SeatProgress> seats = new ConcurrentHashMap<>();
+    private final Map<Integer, VoterProgress> seats = new ConcurrentHashMap<>();
     private final List<MetricsListener> listeners = new CopyOnWriteArrayList<>();
     private final Stopwatches proposed = new Stopwatches();
     private final Stopwatches accepted = new Stopwatches();
@@ -76,13 +76,13 @@ final class ReplicaMonitor implements ReplicaMetrics {
     private long executionMicros = NEVER;
     private Map<Integer, ClientId> keys = Map.of();
 
-    ReplicaMonitor(int seat, LongSupplier clockMicros) {
-        this.seat = seat;
+    ReplicaMonitor(int replicaId, LongSupplier clockMicros) {
+        this.replicaId = replicaId;
         this.clockMicros = clockMicros;
     }
 
     /** How far a voter has executed, by its own word. */
-    private static final class SeatProgress {
+    private static final class VoterProgress {
         final AtomicLongArray conduct = new AtomicLongArray(Conduct.values().length);
         long executed;
         long heardMicros = NEVER;
@@ -136,7 +136,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
         completedTerms = 0;
         forgetHeads();
         sampledMicros = NEVER;
-        for (SeatProgress progress : seats.values()) {
+        for (VoterProgress progress : seats.values()) {
             progress.heardMicros = NEVER;
             progress.levelMicros = NEVER;
             progress.targetMicros = NEVER;
@@ -189,20 +189,20 @@ final class ReplicaMonitor implements ReplicaMetrics {
     void restored(long sequence) {
         add(Count.STATE_TRANSFERS, 1);
         forgetHeads();
-        LOG.info("replica {} goes on from the state of others after batch {}", seat, sequence);
+        LOG.info("replica {} goes on from the state of others after batch {}", replicaId, sequence);
     }
 
     /** From any thread. The text is a sentence without its subject. */
     void damaged(String what) {
         add(Count.DAMAGED_FILES, 1);
-        LOG.warn("replica {} {}", seat, what);
+        LOG.warn("replica {} {}", replicaId, what);
     }
 
     void diverged(long sequence) {
         add(Count.DIVERGENCES, 1);
         LOG.error(
                 "replica {} has another state than the others after batch {}, and takes theirs: a service is not deterministic",
-                seat,
+                replicaId,
                 sequence);
     }
 
@@ -215,7 +215,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     void heard(int from, long executed) {
-        SeatProgress progress = progress(from);
+        VoterProgress progress = progress(from);
         progress.executed = executed;
         progress.heardMicros = clockMicros.getAsLong();
     }
@@ -267,8 +267,8 @@ final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** Whether more than f of these voters have another chain head at the same batch. */
-    private boolean compareHeads(List<SeatProgress> voters, GroupSize size) {
-        for (SeatProgress voter : voters) {
+    private boolean compareHeads(List<VoterProgress> voters, GroupSize size) {
+        for (VoterProgress voter : voters) {
             ChainHead claimed = voter.claimedHead;
             ChainHead own = heads[Math.floorMod(claimed.sequence(), HEADS_KEPT)];
             if (own.sequence() == claimed.sequence()) {
@@ -280,7 +280,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
         if (isSplit && !wasSplit) {
             LOG.error(
                     "replica {} has other results than more than {} of its peers, up to batch {}: a service is not deterministic, or its code differs. Run 'kingcobra status'",
-                    seat,
+                    replicaId,
                     size.f(),
                     lastHead.sequence());
         }
@@ -322,9 +322,9 @@ final class ReplicaMonitor implements ReplicaMetrics {
         }
         OrderingReplica order = node.order().orElse(null);
         if (order == null && health != Health.DISK_FULL) {
-            LOG.error("replica {} has a full disk, and does not vote: make room, and it goes on by itself", seat);
+            LOG.error("replica {} has a full disk, and does not vote: make room, and it goes on by itself", replicaId);
         } else if (order != null && health == Health.DISK_FULL) {
-            LOG.info("replica {} has room on its disk again", seat);
+            LOG.info("replica {} has room on its disk again", replicaId);
         }
         if (order == null) {
             sampledMicros = nowMicros;
@@ -342,7 +342,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
     /** A term's end is routine, so only a replaced leader is logged. */
     private void followLeader(OrderingReplica order) {
         if (order.replacedLeaders() > replacedLeaders) {
-            LOG.info("replica {} has replaced its leader {}, which it suspected of a fault", seat, leader);
+            LOG.info("replica {} has replaced its leader {}, which it suspected of a fault", replicaId, leader);
             add(Count.LEADER_CHANGES, order.replacedLeaders() - replacedLeaders);
             replacedLeaders = order.replacedLeaders();
         }
@@ -363,7 +363,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
                 set(Level.CONVICTIONS, conviction.number());
                 LOG.warn(
                         "replica {} records that replica {} {}. Run 'kingcobra faults'",
-                        seat,
+                        replicaId,
                         conviction.replica(),
                         conviction.describeOffence());
             }
@@ -374,31 +374,31 @@ final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.REPLACEMENTS_LEFT, record.replacementsLeft());
         if (!record.advice().equals(advice)) {
             advice = record.advice();
-            advice.ifPresent(text -> LOG.warn("replica {}: {}", seat, text));
+            advice.ifPresent(text -> LOG.warn("replica {}: {}", replicaId, text));
         }
     }
 
     /** Compares this replica with the group. {@code own} is its health by its own state alone. */
     void sample(List<Integer> voters, long executed, Health own) {
-        heard(seat, executed);
+        heard(replicaId, executed);
         long nowMicros = clockMicros.getAsLong();
         long sinceMicros = nowMicros - RECENT_MICROS;
         GroupSize size = new GroupSize(voters.size());
-        List<SeatProgress> heard = voters.stream()
+        List<VoterProgress> heard = voters.stream()
                 .map(this::progress)
                 .filter(voter -> voter.heardMicros >= sinceMicros)
-                .sorted(Comparator.<SeatProgress>comparingLong(voter -> voter.executed)
+                .sorted(Comparator.<VoterProgress>comparingLong(voter -> voter.executed)
                         .reversed())
                 .toList();
         // The (f+1)-th highest: a correct replica has got there, so no faulty one can make others look late.
         long groupSequence = heard.size() > size.f() ? heard.get(size.f()).executed : executed;
-        SeatProgress self = progress(seat);
+        VoterProgress self = progress(replicaId);
         Health found = Health.NO_QUORUM;
         if (heard.size() >= size.quorum()) {
             seats.values().forEach(progress -> progress.chase(groupSequence, nowMicros));
             found = self.levelMicros >= sinceMicros ? own : Health.LAGGING;
         }
-        List<SeatProgress> convicted =
+        List<VoterProgress> convicted =
                 convictedVoters.stream().map(this::progress).toList();
         long sound = heard.stream()
                 .filter(voter -> !convicted.contains(voter))
@@ -419,11 +419,11 @@ final class ReplicaMonitor implements ReplicaMetrics {
         levels.set(level.ordinal(), value);
     }
 
-    private SeatProgress progress(int replica) {
-        SeatProgress known = seats.get(replica);
+    private VoterProgress progress(int replica) {
+        VoterProgress known = seats.get(replica);
         if (known == null) {
-            known = seats.computeIfAbsent(replica, unused -> new SeatProgress());
-            if (replica != seat) {
+            known = seats.computeIfAbsent(replica, unused -> new VoterProgress());
+            if (replica != replicaId) {
                 listeners.forEach(listener -> listener.peerKnown(replica));
             }
         }
@@ -432,7 +432,7 @@ final class ReplicaMonitor implements ReplicaMetrics {
 
     @Override
     public int replica() {
-        return seat;
+        return replicaId;
     }
 
     @Override
@@ -462,13 +462,13 @@ final class ReplicaMonitor implements ReplicaMetrics {
 
     @Override
     public long count(int peer, Conduct conduct) {
-        SeatProgress known = seats.get(peer);
+        VoterProgress known = seats.get(peer);
         return known == null ? 0 : known.conduct.get(conduct.ordinal());
     }
 
     @Override
     public void listen(MetricsListener listener) {
         listeners.add(listener);
-        seats.keySet().stream().filter(peer -> peer != seat).forEach(listener::peerKnown);
+        seats.keySet().stream().filter(peer -> peer != replicaId).forEach(listener::peerKnown);
     }
 }

@@ -12,11 +12,11 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
 import org.kingcobra.bft.internal.engine.OrderingEngine.OrderedReplica;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.HostRules;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -26,7 +26,7 @@ final class ReplicaRuntime extends ReplicaShell implements OrderedReplica {
     private static final Duration VERIFIED_KEPT = Duration.ofSeconds(30);
 
     private final EnvelopeCheck check;
-    private final ReplicaHost host;
+    private final BatchExecutor host;
 
     /** Envelopes between their check and their order, so that each is checked once. */
     private final Cache<Digest, Envelope> verified;
@@ -34,14 +34,15 @@ final class ReplicaRuntime extends ReplicaShell implements OrderedReplica {
     private final ServiceThread services;
     private volatile List<ByteString> unfinished = List.of();
 
-    ReplicaRuntime(Member member, List<Mount> mounts, Links links) {
+    ReplicaRuntime(Self member, List<Mount> mounts, Links links) {
         super(member, links);
         Genesis genesis = member.genesis();
-        this.services = new ServiceThread(seat);
+        this.services = new ServiceThread(replicaId);
         this.check = new EnvelopeCheck(genesis.groupId(), Ed25519.fastest());
         int n = genesis.size().n();
         long heapBytes = Runtime.getRuntime().maxMemory() / n; // one process holds them all
-        this.host = new ReplicaHost(genesis, this::checkOrdered, mounts, HostRules.SEQUENTIAL.withinHeap(heapBytes));
+        this.host = new BatchExecutor(
+                genesis, this::checkOrdered, mounts, ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes));
         this.verified = CacheBuilder.newBuilder()
                 .maximumWeight(HeapShares.ofThisMachine(n).verified())
                 .weigher((Digest digest, Envelope envelope) -> envelope.memoryBytes())
@@ -107,7 +108,7 @@ final class ReplicaRuntime extends ReplicaShell implements OrderedReplica {
     }
 
     @Override
-    <R> R look(Function<ReplicaHost, R> view) {
+    <R> R look(Function<BatchExecutor, R> view) {
         synchronized (host) {
             return view.apply(host);
         }

@@ -14,9 +14,9 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -38,16 +38,16 @@ abstract class ReplicaShell {
             ClientOptions.DEFAULT.timeoutMillis());
 
     /** Who it is. */
-    record Member(Genesis genesis, int seat, Identity identity) {}
+    record Self(Genesis genesis, int replicaId, Identity identity) {}
 
     /** The last batch of a state, and its agreed time; 0 if it has none yet. */
     record StateTime(long sequence, long agreedMicros) {
-        static StateTime of(ReplicaHost host) {
+        static StateTime of(BatchExecutor host) {
             return new StateTime(host.sequence(), host.agreedTimeMicros());
         }
     }
 
-    final int seat;
+    final int replicaId;
     final ReplySender replies;
     private final FailureLog failures;
     /** Why it stopped; empty while it runs. */
@@ -58,10 +58,10 @@ abstract class ReplicaShell {
     private volatile long executed;
     private volatile @Nullable GroupClient client;
 
-    ReplicaShell(Member member, Links links) {
-        this.seat = member.seat();
+    ReplicaShell(Self member, Links links) {
+        this.replicaId = member.replicaId();
         this.replies = new ReplySender(member, links);
-        this.failures = new FailureLog(member.genesis().groupId(), seat, FailureLog.LOG);
+        this.failures = new FailureLog(member.genesis().groupId(), replicaId, FailureLog.LOG);
     }
 
     /** From now on it submits commands of its own through this client, which has its identity. */
@@ -80,12 +80,12 @@ abstract class ReplicaShell {
     /** Submits a command for the host, signed by this replica. */
     final CompletableFuture<Reply> submitAsReplica(ByteString hostCommand) {
         GroupClient own = client;
-        checkState(own != null, "replica %s has no client yet", seat);
+        checkState(own != null, "replica %s has no client yet", replicaId);
         return own.submit(HostCommands.TAG, hostCommand);
     }
 
     /** Looks at its state between two batches; the view must neither change nor keep it. */
-    abstract <R> R look(Function<ReplicaHost, R> view);
+    abstract <R> R look(Function<BatchExecutor, R> view);
 
     StateTime stateTime() {
         return look(StateTime::of);
@@ -149,7 +149,7 @@ abstract class ReplicaShell {
     /** Stops it because something is wrong with it. */
     final void halt(String reason) {
         stop(reason);
-        LOG.error("replica {} stopped: {}", seat, reason);
+        LOG.error("replica {} stopped: {}", replicaId, reason);
     }
 
     final void stop(String reason) {
@@ -193,7 +193,7 @@ abstract class ReplicaShell {
     }
 
     final ReplicaStatus status() {
-        return look(host ->
-                new ReplicaStatus(seat, host.sequence(), host.chainHead(), host.stateRoots(), isRunning(), isReady()));
+        return look(host -> new ReplicaStatus(
+                replicaId, host.sequence(), host.chainHead(), host.stateRoots(), isRunning(), isReady()));
     }
 }

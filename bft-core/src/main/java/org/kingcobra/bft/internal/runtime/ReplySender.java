@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.replica.ReplyRouter;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -40,11 +40,11 @@ final class ReplySender implements ReplyRouter.Out {
     private volatile Configuration configuration;
     private volatile Digest history;
 
-    ReplySender(Member member, Links links) {
+    ReplySender(Self member, Links links) {
         this.configuration = Configuration.first(member.genesis().replicas());
         this.genesis = member.genesis();
         this.history = genesis.groupId();
-        this.replica = member.seat();
+        this.replica = member.replicaId();
         this.identity = member.identity();
         this.links = links;
         this.router = new ReplyRouter(replica, identity, this);
@@ -65,7 +65,7 @@ final class ReplySender implements ReplyRouter.Out {
     }
 
     boolean isReplica(ClientId client) {
-        return configuration.seatOf(client) >= 0;
+        return configuration.replicaIdOf(client) >= 0;
     }
 
     void follow(Configuration newest) {

@@ -14,7 +14,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.engine.OrderingEngine;
-import org.kingcobra.bft.internal.execution.HostRules;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -30,16 +30,13 @@ final class SmartEngine implements OrderingEngine {
 
     private final List<SmartReplica> replicas;
     private final DirectLinks direct;
-    private final Function<ReplicaShell.Member, SmartReplica> factory;
+    private final Function<ReplicaShell.Self, SmartReplica> factory;
     private final Links links;
     private final int envelopeBytesMax;
     private final Durability durability;
 
     SmartEngine(
-            DirectLinks direct,
-            Function<ReplicaShell.Member, SmartReplica> factory,
-            Links links,
-            GroupOptions options) {
+            DirectLinks direct, Function<ReplicaShell.Self, SmartReplica> factory, Links links, GroupOptions options) {
         this.direct = direct;
         this.factory = factory;
         this.replicas = direct.replicas;
@@ -51,7 +48,7 @@ final class SmartEngine implements OrderingEngine {
     }
 
     /** The protocol's settings for a group with these options. */
-    static OrderSettings settings(EngineSettings settings, HostRules rules) {
+    static OrderSettings settings(EngineSettings settings, ExecutionLimits rules) {
         OrderSettings usual = OrderSettings.DEFAULT;
         return usual.withWindow(rules.window(), rules.checkpointInterval())
                 .withDeferralBytesMax(Math.min(usual.deferralBytesMax(), rules.deferralBytesMax()))
@@ -66,7 +63,7 @@ final class SmartEngine implements OrderingEngine {
     }
 
     /** The same rules as a {@code group.yaml} or a backup holds them. */
-    static GroupConfig.Rules groupRules(HostRules host, int batchEnvelopesMax, int envelopeBytesMax) {
+    static GroupConfig.Rules groupRules(ExecutionLimits host, int batchEnvelopesMax, int envelopeBytesMax) {
         return new GroupConfig.Rules(
                 host.window(),
                 host.checkpointInterval(),
@@ -78,7 +75,7 @@ final class SmartEngine implements OrderingEngine {
     }
 
     /** A group in a folder keeps the rules of its first start. */
-    static HostRules rules(GroupOptions options, int replicas) {
+    static ExecutionLimits rules(GroupOptions options, int replicas) {
         return options.folder()
                 .map(folder -> GroupFolder.rules(folder.path(), options.settings()))
                 .orElseGet(() -> rulesForThisHeap(options, replicas));
@@ -88,7 +85,7 @@ final class SmartEngine implements OrderingEngine {
      * Batches are kept until the second checkpoint after them, so a small heap takes checkpoints more often. Each replica
      * of a folder reads its own copy of them when it starts.
      */
-    static HostRules rulesForThisHeap(GroupOptions options, int replicas) {
+    static ExecutionLimits rulesForThisHeap(GroupOptions options, int replicas) {
         long heapBytes = Runtime.getRuntime().maxMemory();
         int copies = options.folder().isPresent() ? replicas : 1;
         return rulesForBatches(heapBytes / copies, options.settings().envelopeBytesMax())
@@ -96,10 +93,11 @@ final class SmartEngine implements OrderingEngine {
     }
 
     /** The longest checkpoint interval whose batches fit into their share of this heap. */
-    static HostRules rulesForBatches(long heapBytes, int envelopeBytesMax) {
+    static ExecutionLimits rulesForBatches(long heapBytes, int envelopeBytesMax) {
         int window = OrderSettings.DEFAULT.window();
         long batches = heapBytes / KEPT_BATCHES_SHARE / envelopeBytesMax;
-        return new HostRules(window, (int) Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2)));
+        return new ExecutionLimits(window, (int)
+                Math.max(window, Math.min(CHECKPOINT_INTERVAL_MAX, (batches - window) / 2)));
     }
 
     ConfigurationChain configurations() {
@@ -111,16 +109,20 @@ final class SmartEngine implements OrderingEngine {
      *
      * @param connect attaches it to the clients before it runs
      */
-    void start(ReplicaShell.Member member, Consumer<ReplicaShell> connect) {
-        int seat = member.seat();
-        checkArgument(seat <= replicas.size(), "expected seat %s to be started before seat %s", replicas.size(), seat);
+    void start(ReplicaShell.Self member, Consumer<ReplicaShell> connect) {
+        int replicaId = member.replicaId();
+        checkArgument(
+                replicaId <= replicas.size(),
+                "expected seat %s to be started before seat %s",
+                replicas.size(),
+                replicaId);
         SmartReplica newcomer = factory.apply(member);
         connect.accept(newcomer);
-        if (seat < replicas.size()) {
-            ReplicaShell old = replicas.get(seat);
+        if (replicaId < replicas.size()) {
+            ReplicaShell old = replicas.get(replicaId);
             old.stop("it was replaced");
             old.closeClient();
-            replicas.set(seat, newcomer);
+            replicas.set(replicaId, newcomer);
         } else {
             replicas.add(newcomer);
         }

@@ -20,14 +20,14 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.backup.GroupRecord;
-import org.kingcobra.bft.internal.execution.HostRules;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 import org.kingcobra.bft.internal.order.Admitting.Admission;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.HeadProto;
@@ -43,7 +43,7 @@ final class SmartReplica extends ReplicaShell {
     record Setup(
             GroupRecord group,
             List<Mount> mounts,
-            HostRules rules,
+            ExecutionLimits rules,
             OrderSettings settings,
             long inboxBytes,
             ReplicaDisk disk,
@@ -57,12 +57,12 @@ final class SmartReplica extends ReplicaShell {
             return settings.batchBytesMax();
         }
 
-        static Setup embedded(Member member, List<Mount> mounts, GroupOptions options, SignatureCheck signatures) {
+        static Setup embedded(Self member, List<Mount> mounts, GroupOptions options, SignatureCheck signatures) {
             int n = member.genesis().size().n();
-            HostRules rules = SmartEngine.rules(options, n);
+            ExecutionLimits rules = SmartEngine.rules(options, n);
             Optional<GroupOptions.Folder> own = options.folder()
                     .map(group -> new GroupOptions.Folder(
-                            GroupFolder.replica(group.path(), member.seat()), group.durability()));
+                            GroupFolder.replica(group.path(), member.replicaId()), group.durability()));
             return new Setup(
                     new GroupRecord(
                             member.genesis(),
@@ -78,9 +78,10 @@ final class SmartReplica extends ReplicaShell {
                     signatures);
         }
 
-        static Setup networked(GroupConfig config, int seat, ReplicaOptions options, Path data, List<Mount> mounts) {
+        static Setup networked(
+                GroupConfig config, int replicaId, ReplicaOptions options, Path data, List<Mount> mounts) {
             GroupConfig.Rules fixed = config.rules();
-            HostRules rules = GroupRecord.hostRules(fixed);
+            ExecutionLimits rules = GroupRecord.hostRules(fixed);
             EngineSettings settings = new EngineSettings(
                             options.settings().leaderTimeoutMillis(),
                             fixed.batchEnvelopesMax(),
@@ -103,7 +104,7 @@ final class SmartReplica extends ReplicaShell {
 
     final Links links;
     final NetworkDriver network;
-    final ReplicaMonitor monitor = new ReplicaMonitor(seat, ReplicaLoop::nowMicros);
+    final ReplicaMonitor monitor = new ReplicaMonitor(replicaId, ReplicaLoop::nowMicros);
     final PeerLog peers = new PeerLog(monitor);
     private final Genesis genesis;
     private volatile Setup setup;
@@ -112,12 +113,12 @@ final class SmartReplica extends ReplicaShell {
     /** An operation number that its own key has not used, as far as its state knows. */
     volatile long ownOperation = 1;
 
-    SmartReplica(Member member, Setup setup, Links links) {
+    SmartReplica(Self member, Setup setup, Links links) {
         this(member, setup, links, NetworkDriver.NONE);
     }
 
     /** @param network the event loop that its thread runs between two turns */
-    SmartReplica(Member member, Setup setup, Links links, NetworkDriver network) {
+    SmartReplica(Self member, Setup setup, Links links, NetworkDriver network) {
         super(member, links);
         this.network = network;
         this.genesis = member.genesis();
@@ -128,7 +129,7 @@ final class SmartReplica extends ReplicaShell {
     /** Starts its thread: for the first time, or again after it has stopped. */
     synchronized void start() {
         ReplicaLoop before = run;
-        checkState(before == null || !before.isAlive(), "expected replica %s to have stopped", seat);
+        checkState(before == null || !before.isAlive(), "expected replica %s to have stopped", replicaId);
         end(); // its disk is free when its thread has ended
         monitor.starting();
         ReplicaLoop next = new ReplicaLoop(this, genesis, setup);
@@ -144,13 +145,13 @@ final class SmartReplica extends ReplicaShell {
      */
     void awaitReplay() {
         run().awaitReplay().ifPresent(reason -> {
-            throw new GroupStartException("replica " + seat + " does not start: " + reason);
+            throw new GroupStartException("replica " + replicaId + " does not start: " + reason);
         });
     }
 
     @Override
     synchronized void restart(Optional<List<Mount>> mounts) {
-        checkState(!run().isAlive(), "expected replica %s to have stopped", seat);
+        checkState(!run().isAlive(), "expected replica %s to have stopped", replicaId);
         setup = mounts.map(setup::with).orElse(setup);
         start();
         awaitReplay();
@@ -209,7 +210,7 @@ final class SmartReplica extends ReplicaShell {
 
     private ReplicaLoop run() {
         ReplicaLoop current = run;
-        checkState(current != null, "replica %s was not started", seat);
+        checkState(current != null, "replica %s was not started", replicaId);
         return current;
     }
 
@@ -249,7 +250,7 @@ final class SmartReplica extends ReplicaShell {
     }
 
     @Override
-    <R> R look(Function<ReplicaHost, R> view) {
+    <R> R look(Function<BatchExecutor, R> view) {
         return run().look(node -> view.apply(node.host()));
     }
 
@@ -271,7 +272,7 @@ final class SmartReplica extends ReplicaShell {
 
     @Override
     boolean isReady() {
-        return isRunning() && run().look(node -> node.isStandingBy() || (node.isSeatedForGood() && node.isAnnounced()));
+        return isRunning() && run().look(node -> node.isStandingBy() || (node.isDurableMember() && node.isAnnounced()));
     }
 
     /** Ends its thread in good order. */

@@ -56,13 +56,13 @@ final class ArchiveRepair {
         this.archive = archive;
         this.answerMicros = answerMicros;
         this.effects = effects;
-        others.forEach(seat -> peers.put(seat, new Peer()));
+        others.forEach(replicaId -> peers.put(replicaId, new Peer()));
         unchecked.addAll(archive.topFiles());
     }
 
     void follow(Set<Integer> others) {
         peers.keySet().retainAll(others);
-        others.forEach(seat -> peers.putIfAbsent(seat, new Peer()));
+        others.forEach(replicaId -> peers.putIfAbsent(replicaId, new Peer()));
     }
 
     Archive archive() {
@@ -150,13 +150,13 @@ final class ArchiveRepair {
                             + ", and executes nothing until its peers have sent them; if none has them, run 'kingcobra recover' on a backup",
                     /* isDamage= */ false));
         }
-        peers.forEach((seat, peer) -> {
+        peers.forEach((replicaId, peer) -> {
             if (nowMicros >= peer.askMicros) {
                 peer.asked = next(peer);
                 peer.askMicros = nowMicros + (answerMicros << peer.unanswered);
                 peer.unanswered = Math.min(peer.unanswered + 1, DOUBLINGS_MAX);
                 if (archive.store().flush()) {
-                    effects.accept(new TransferEffect.Send(seat, new TransferMessage.AskFile(peer.asked)));
+                    effects.accept(new TransferEffect.Send(replicaId, new TransferMessage.AskFile(peer.asked)));
                 }
             }
         });

@@ -52,7 +52,8 @@ public final class StateTransfer {
     /** @param genesis the group's first membership */
     public StateTransfer(Membership genesis, int me, TransferSettings settings) {
         this.membership = genesis;
-        this.peers = genesis.voters().stream().filter(seat -> seat != me).toList();
+        this.peers =
+                genesis.voters().stream().filter(replicaId -> replicaId != me).toList();
         this.settings = settings;
         this.donor = new SnapshotServer(settings, this::emit);
     }
@@ -82,7 +83,7 @@ public final class StateTransfer {
 
     /** The replica has a new state. Its archive is checked, completed, and served to others. */
     public List<TransferEffect> use(Archive archive, long atMicros) {
-        IntStream others = peers.stream().mapToInt(seat -> seat);
+        IntStream others = peers.stream().mapToInt(replicaId -> replicaId);
         repair = Optional.of(new ArchiveRepair(archive, others, settings.answerMicros(), this::emit));
         return tick(atMicros);
     }

@@ -14,7 +14,7 @@ import org.kingcobra.bft.membership.Configuration;
 /** The identity's operation 499 was decided at sequence 10, by replicas 0, 1 and the faulty 3. Replica 2 lags. */
 class FirstOperationPollTest {
     private final FirstOperationPoll poll = new FirstOperationPoll(Configuration.first(IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat).id())
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId).id())
             .toList()));
 
     @ParameterizedTest

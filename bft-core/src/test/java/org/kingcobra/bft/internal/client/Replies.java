@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.Identity;
 /** What four replicas might sign, true or not. */
 public final class Replies {
     public static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     public static final Genesis GENESIS = new Genesis(
             ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),

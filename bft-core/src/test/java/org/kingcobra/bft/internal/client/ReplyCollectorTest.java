@@ -11,7 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -43,7 +43,7 @@ class ReplyCollectorTest {
     @Test
     void theSearchForContradictionsCopiesNoLargeResult() {
         ByteString large = leaf(OperationResult.newBuilder().setResult(ByteString.copyFrom(new byte[1 << 20])));
-        ByteString ahead = leaf(OperationResult.newBuilder().setStatus(HostStatus.AHEAD.code()));
+        ByteString ahead = leaf(OperationResult.newBuilder().setStatus(CoreStatus.AHEAD.code()));
         for (int sequence = 1; sequence <= 8; sequence++) {
             for (int replica = 0; replica < 3 + sequence % 2; replica++) {
                 replies.add(replica, signed(replica, sequence, sequence < 8 ? ahead : large));
@@ -176,10 +176,10 @@ class ReplyCollectorTest {
     void whoWasNotThereWhenRoomWasShortOrLostThatAnswerIsNotAccusedOfAnother() {
         Reply first = Reply.done("first");
         Reply second = Reply.done("second");
-        ByteString noRoom = answer(first, Reply.refused(HostStatus.AHEAD));
+        ByteString noRoom = answer(first, Reply.refused(CoreStatus.AHEAD));
         ByteString whole = answer(first, second);
-        ByteString forgotten = answer(Reply.ended(HostStatus.RESULT_FORGOTTEN, ByteString.EMPTY), second);
-        ByteString expired = answer(Reply.refused(HostStatus.EXPIRED), second);
+        ByteString forgotten = answer(Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY), second);
+        ByteString expired = answer(Reply.refused(CoreStatus.EXPIRED), second);
         ByteString lie = answer(Reply.done("false"), second);
         for (ByteString accepted : List.of(noRoom, whole, forgotten, expired)) {
             for (ByteString told : List.of(noRoom, whole, forgotten, expired, lie)) {
@@ -279,7 +279,7 @@ class ReplyCollectorTest {
 
     @Test
     void whoseOperationsFoundNoRoomYetHasAnotherAnswerToCome() {
-        Reply noRoom = Reply.refused(HostStatus.AHEAD);
+        Reply noRoom = Reply.refused(CoreStatus.AHEAD);
         for (int replica = 0; replica < 4; replica++) {
             ByteString partly = Replies.reply(Identities.generate().id(), 1, Reply.done("answer " + replica), noRoom);
             replies.add(replica, signed(replica, 1, partly));

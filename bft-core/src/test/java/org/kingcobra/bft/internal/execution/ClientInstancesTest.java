@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -61,8 +61,8 @@ class ClientInstancesTest {
         assertEquals("c", order(envelope(ALICE, 2, 900, "c")).text());
 
         assertEquals("a", order(envelope(ALICE, 1, 5, "a")).text());
-        assertTrue(order(envelope(ALICE, 1, 5, "other")).is(HostStatus.CONFLICT));
-        assertTrue(order(envelope(ALICE, 2, 5, "b")).is(HostStatus.EXPIRED));
+        assertTrue(order(envelope(ALICE, 1, 5, "other")).is(CoreStatus.CONFLICT));
+        assertTrue(order(envelope(ALICE, 2, 5, "b")).is(CoreStatus.EXPIRED));
         assertEquals(List.of("a", "b", "c"), executed);
     }
 
@@ -86,11 +86,11 @@ class ClientInstancesTest {
         harness = harness.restoredCopy();
         executed.clear();
 
-        assertTrue(order(first.get(1)).is(HostStatus.EXPIRED));
+        assertTrue(order(first.get(1)).is(CoreStatus.EXPIRED));
         assertEquals("of 3", order(first.get(2)).text());
-        long fresh = harness.unwrap(ReplicaHost.class).firstFreeOperation(ALICE.id());
+        long fresh = harness.unwrap(BatchExecutor.class).firstFreeOperation(ALICE.id());
         assertEquals("again", order(envelope(ALICE, 2, fresh, "again")).text());
-        assertTrue(order(first.get(1)).is(HostStatus.EXPIRED));
+        assertTrue(order(first.get(1)).is(CoreStatus.EXPIRED));
         assertEquals(List.of("again"), executed);
     }
 
@@ -100,11 +100,11 @@ class ClientInstancesTest {
         List<ByteString> running = spawn(1_000, PLACES, 2);
         executed.clear();
 
-        assertTrue(harness.orderTogether(ended).stream().allMatch(reply -> reply.is(HostStatus.EXPIRED)));
+        assertTrue(harness.orderTogether(ended).stream().allMatch(reply -> reply.is(CoreStatus.EXPIRED)));
         assertTrue(harness.orderTogether(running).stream().allMatch(Reply::isDone));
         assertEquals(List.of(), executed);
         assertTrue(ended.stream()
-                .allMatch(bytes -> harness.unwrap(ReplicaHost.class)
+                .allMatch(bytes -> harness.unwrap(BatchExecutor.class)
                         .isSpent(CHECK.check(bytes).toOptional().orElseThrow())));
     }
 
@@ -112,13 +112,13 @@ class ClientInstancesTest {
     void aKeyThatSpawnsInstancesExpiresOnlyItsOwnNumbers() {
         spawn(1, PLACES + 1, Limits.operationMax(1));
 
-        assertTrue(order(envelope(ALICE, 999, 1, "late")).is(HostStatus.EXPIRED));
+        assertTrue(order(envelope(ALICE, 999, 1, "late")).is(CoreStatus.EXPIRED));
         assertEquals("new", order(envelope(BOB, 1, 1, "new")).text());
     }
 
     @Test
     void instancesShareTheMemoryOfTheirKey() {
-        ClientWindows windows = new ClientWindows(List.of(), HostRules.SEQUENTIAL);
+        ClientTable windows = new ClientTable(List.of(), ExecutionLimits.SEQUENTIAL);
         Reply large = Reply.done(ByteString.copyFrom(new byte[Limits.RESULT_BYTES_MAX]));
         ClientWindow ofBob = remember(windows, new ClientInstance(BOB.id(), 1), 1, large);
         for (long instance = 1; instance <= PLACES; instance++) {
@@ -135,7 +135,7 @@ class ClientInstancesTest {
         assertEquals(large, ofBob.find(1).orElseThrow().reply(1));
     }
 
-    private static ClientWindow remember(ClientWindows windows, ClientInstance owner, int operations, Reply reply) {
+    private static ClientWindow remember(ClientTable windows, ClientInstance owner, int operations, Reply reply) {
         ClientWindow window = windows.open(owner);
         ExecutedRun run = new ExecutedRun(1, operations);
         LongStream.range(0, operations).forEach(fingerprint -> run.add(fingerprint, reply));
@@ -147,7 +147,7 @@ class ClientInstancesTest {
     @Test
     void aReplicaSignsAsInstanceZeroOnly() {
         HostValidation validation =
-                new HostValidation(new CheckedEnvelopes(CHECK), () -> harness.unwrap(ReplicaHost.class));
+                new HostValidation(new CheckedEnvelopes(CHECK), () -> harness.unwrap(BatchExecutor.class));
         List<RequestedOperation> reading =
                 List.of(new RequestedOperation(HostCommands.TAG, HostCommands.clockReading(5)));
         Identity replica = ServiceHarness.identity("replica 0");

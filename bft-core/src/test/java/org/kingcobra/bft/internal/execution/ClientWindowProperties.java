@@ -15,7 +15,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
@@ -80,7 +80,7 @@ class ClientWindowProperties {
         for (long number = 1; number <= fit + 1; number++) {
             window.remember(run(number, Limits.RESULT_BYTES_MAX));
         }
-        assertTrue(reply(window, 1).is(HostStatus.RESULT_FORGOTTEN));
+        assertTrue(reply(window, 1).is(CoreStatus.RESULT_FORGOTTEN));
         assertTrue(reply(window, 1).effective());
         assertTrue(reply(window, fit + 1).isDone());
     }

@@ -17,18 +17,18 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class ClockReadingsTest {
     private static final long CENTURY = 3_155_760_000_000_000L;
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> ServiceHarness.identity("replica " + seat))
+            .mapToObj(replicaId -> ServiceHarness.identity("replica " + replicaId))
             .toList();
     private static final Genesis GENESIS = new Genesis(
             ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),
             REPLICAS.stream().map(Identity::id).toList());
 
-    private final ReplicaHost host =
-            new ReplicaHost(GENESIS, new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()), List.of());
+    private final BatchExecutor host =
+            new BatchExecutor(GENESIS, new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()), List.of());
     private long trueMicros = CENTURY / 2;
 
-    private void tell(int seat, long micros) {
-        Identity replica = REPLICAS.get(seat);
+    private void tell(int replicaId, long micros) {
+        Identity replica = REPLICAS.get(replicaId);
         long number = host.firstFreeOperation(replica.id());
         ByteString envelope = new EnvelopeSigner(GENESIS.groupId(), replica)
                 .sign(
@@ -40,7 +40,7 @@ class ClockReadingsTest {
 
     private void tellAll() {
         trueMicros++;
-        IntStream.range(0, 4).forEach(seat -> tell(seat, trueMicros));
+        IntStream.range(0, 4).forEach(replicaId -> tell(replicaId, trueMicros));
         assertEquals(trueMicros, host.agreedTimeMicros());
     }
 
@@ -48,8 +48,8 @@ class ClockReadingsTest {
     @Test
     void oneClockAfterTheOtherIsACenturyAheadAndTheGroupKeepsItsTime() {
         tellAll();
-        for (int seat = 0; seat < 4; seat++) {
-            tell(seat, trueMicros + CENTURY);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            tell(replicaId, trueMicros + CENTURY);
             assertEquals(trueMicros, host.agreedTimeMicros());
             tellAll();
         }

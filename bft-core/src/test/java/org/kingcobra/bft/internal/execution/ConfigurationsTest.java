@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -32,7 +32,7 @@ import org.kingcobra.bft.internal.order.Slot;
 import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
@@ -50,18 +50,18 @@ class ConfigurationsTest {
 
     @Test
     void aChangeBeginsOneWindowAfterTheLastEndorsementOfAQuorum() throws MalformedStateException {
-        expect(HostStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.move(1, "b:1")));
+        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.move(1, "b:1")));
         group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "b:1")).orThrow();
-        expect(HostStatus.RECONFIGURATION_UNDER_WAY, group.order(AUTHORITY, AuthorityCommands.move(2, "c:1")));
+        expect(CoreStatus.RECONFIGURATION_UNDER_WAY, group.order(AUTHORITY, AuthorityCommands.move(2, "c:1")));
         Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
         KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
         group.endorse(KEYS.get(0), next).orThrow();
         group.endorse(KEYS.get(1), next).orThrow();
         for (int repeatedOrNew : List.of(1, 4)) {
-            expect(HostStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(repeatedOrNew), next));
+            expect(CoreStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(repeatedOrNew), next));
         }
         expect(
-                HostStatus.RECONFIGURATION_REFUSED,
+                CoreStatus.RECONFIGURATION_REFUSED,
                 group.endorse(KEYS.get(2), ROOT.newest().without(1)));
         group.transferState();
         group.endorse(KEYS.get(2), next).orThrow();
@@ -70,7 +70,7 @@ class ConfigurationsTest {
         assertEquals(ROOT.newest(), group.host.configuration());
         group.idle(1);
         assertEquals(next, group.host.configuration());
-        expect(HostStatus.NOT_A_REPLICA, group.order(KEYS.get(3), REJOIN));
+        expect(CoreStatus.NOT_A_REPLICA, group.order(KEYS.get(3), REJOIN));
     }
 
     @Test
@@ -78,16 +78,16 @@ class ConfigurationsTest {
         group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "")).orThrow();
         Configuration next = group.host.toEndorse(KEYS.get(0).id()).orElseThrow();
         KEYS.subList(0, 2).forEach(voter -> group.consent(voter, next).orThrow());
-        expect(HostStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(3), next));
-        expect(HostStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(2), next));
-        expect(HostStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(2), AuthorityCommands.withdraw()));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(3), next));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(2), next));
+        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(2), AuthorityCommands.withdraw()));
 
         group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
         group.order(AUTHORITY, AuthorityCommands.replace(2, NEW.id(), "")).orThrow();
-        expect(HostStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(0), next));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(0), next));
         group.endorseAll();
 
-        assertEquals(2, group.host.configuration().seatOf(NEW.id()));
+        assertEquals(2, group.host.configuration().replicaIdOf(NEW.id()));
     }
 
     @Test
@@ -97,7 +97,8 @@ class ConfigurationsTest {
         KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
         refuses(AuthorityCommands.withdraw(), "no replacement waits");
 
-        List.of(0, 1, 3).forEach(seat -> group.endorse(KEYS.get(seat), next).orThrow());
+        List.of(0, 1, 3)
+                .forEach(replicaId -> group.endorse(KEYS.get(replicaId), next).orThrow());
 
         assertEquals(
                 next,
@@ -115,7 +116,7 @@ class ConfigurationsTest {
     void aLearnerVotesOnlyAfterItHasJoinedAndItsSeatCanBeUsedAgain() {
         group.change(AuthorityCommands.add(9, NEW.id(), ""));
         assertEquals(List.of(0, 1, 2, 3), group.host.configuration().voters());
-        expect(HostStatus.NOT_A_REPLICA, group.order(NEW, HostCommands.clockReading(1)));
+        expect(CoreStatus.NOT_A_REPLICA, group.order(NEW, HostCommands.clockReading(1)));
         group.order(NEW, REJOIN).orThrow();
         group.endorseAll();
         assertEquals(List.of(0, 1, 2, 3, 9), group.host.configuration().voters());
@@ -139,7 +140,7 @@ class ConfigurationsTest {
 
     private void refuses(AuthorityCommands.Command command, String reason) {
         Reply reply = group.order(AUTHORITY, command);
-        expect(HostStatus.RECONFIGURATION_REFUSED, reply);
+        expect(CoreStatus.RECONFIGURATION_REFUSED, reply);
         assertTrue(reply.text().contains(reason), reply::text);
     }
 
@@ -156,7 +157,7 @@ class ConfigurationsTest {
 
     @Test
     void aLinkNeedsAQuorumOfTheConfigurationBeforeIt() {
-        Configuration next = ROOT.newest().with(0, new SeatHolder(NEW.id(), "", true));
+        Configuration next = ROOT.newest().with(0, new Member(NEW.id(), "", true));
         ChainLink proven = link(next, 1, 2, 3);
         assertEquals(1, verified(proven));
         assertEquals(0, verified(link(next, 1, 2)));
@@ -175,7 +176,7 @@ class ConfigurationsTest {
         List<ChainLink> links = new ArrayList<>();
         SortedMap<Integer, ByteString> signatures = link(ROOT.newest(), 0, 1, 2).signatures();
         for (int number = 1; number <= 1_000; number++) {
-            links.add(new ChainLink(new Configuration(number, ROOT.newest().seats(), Optional.empty()), signatures));
+            links.add(new ChainLink(new Configuration(number, ROOT.newest().members(), Optional.empty()), signatures));
         }
         ConfigurationChain whole = ROOT.trusting(links);
         SignatureCheck any = (signer, digest, signature) -> true;
@@ -188,8 +189,8 @@ class ConfigurationsTest {
 
     private static ChainLink link(Configuration next, int... signers) {
         ChainLink link = ChainLink.unsigned(next);
-        for (int seat : signers) {
-            link = link.endorsedBy(seat, KEYS.get(seat).sign(ROOT.statement(next)));
+        for (int replicaId : signers) {
+            link = link.endorsedBy(replicaId, KEYS.get(replicaId).sign(ROOT.statement(next)));
         }
         return link;
     }
@@ -229,8 +230,9 @@ class ConfigurationsTest {
                 () -> group.host.configuration(),
                 reply -> SignedReplies.verifyAnswer(
                         reply, GENESIS.groupId(), group.host.configuration(), Ed25519.fastest()),
-                seat -> false);
-        IntPredicate answers = seat -> replies.add(seat, SignedReplies.recalled(GENESIS, seat, KEYS.get(seat), REJOIN));
+                replicaId -> false);
+        IntPredicate answers = replicaId ->
+                replies.add(replicaId, SignedReplies.recalled(GENESIS, replicaId, KEYS.get(replicaId), REJOIN));
         assertFalse(answers.test(0));
         assertFalse(replies.add(1, SignedReplies.recalled(GENESIS, 1, NEW, REJOIN)), "this has the first one verified");
         group.change(AuthorityCommands.add(5, KEYS.get(5).id(), ""));

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Conviction;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -126,7 +126,7 @@ class ConvictionsTest {
     }
 
     private void assertRefused(String reason, Reply reply) {
-        expect(HostStatus.ACCUSATION_REFUSED, reply);
+        expect(CoreStatus.ACCUSATION_REFUSED, reply);
         assertTrue(reply.text().contains(reason), reply::text);
     }
 
@@ -210,7 +210,7 @@ class ConvictionsTest {
     void aReplicaAccusesAndStandsByInAGroupOfListedClients() {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
         ByteString accusation = doubleVote(0, GENESIS.groupId(), OTHER);
-        expect(HostStatus.CLIENT_NOT_PERMITTED, group.order(ALICE, accusation));
+        expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(ALICE, accusation));
         group.order(KEYS.get(4), accusation).orThrow();
         assertEquals(
                 Kind.VOTED_TWICE, group.host.faultRecord().convictions().get(0).offence());
@@ -221,7 +221,7 @@ class ConvictionsTest {
         convict(3);
         confirm(0, 1, 4);
         expect(
-                HostStatus.NOT_A_REPLICA,
+                CoreStatus.NOT_A_REPLICA,
                 group.order(
                         KEYS.get(4),
                         HostCommands.confirmConvicted(KEYS.get(3).id().key())));
@@ -252,9 +252,9 @@ class ConvictionsTest {
     void aLiftEndsTheSkippingAndBarsOldEvidence() {
         sanction(3);
         AuthorityCommands.Command lift = AuthorityCommands.lift(KEYS.get(3).id(), "a bad disk was replaced");
-        expect(HostStatus.NOT_THE_AUTHORITY, group.order(ALICE, lift));
+        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(ALICE, lift));
         expect(
-                HostStatus.MALFORMED_COMMAND,
+                CoreStatus.MALFORMED_COMMAND,
                 group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(3).id(), "")));
         group.order(AUTHORITY, lift).orThrow();
         confirm(0, 1, 2);
@@ -275,7 +275,7 @@ class ConvictionsTest {
 
     @Test
     void aStandbyReplacesAConvictedVoterOnlyWhenItAsksAndHasCaughtUp() {
-        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.order(KEYS.get(4), HostCommands.rejoin(OTHER.bytes())).orThrow();
         group.idle(WINDOW);
         sanction(1);
@@ -283,11 +283,11 @@ class ConvictionsTest {
         group.endorseAll();
         assertEquals(0, group.host.configurations().newest().number(), "a silent standby changes nothing");
         assertEquals(OptionalInt.of(1), group.host.rankToTakeOver(KEYS.get(5).id()));
-        expect(HostStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), HostCommands.takeOver(1)));
-        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(2));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, group.order(KEYS.get(5), HostCommands.takeOver(1)));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(2));
 
         takeOver(5).orThrow();
-        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
         assertEquals(List.of(0, 2, 3, 5), group.host.configuration().voters());
         assertEquals(List.of(), skipped());
@@ -301,7 +301,7 @@ class ConvictionsTest {
         takeOver(4).orThrow();
         group.endorseAll();
         sanction(2);
-        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(5));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(5));
         assertEquals(List.of(2), skipped());
         assertTrue(group.host.faultRecord().advice().orElseThrow().contains("replaces no more"));
 
@@ -315,11 +315,11 @@ class ConvictionsTest {
         takeOver(4).orThrow();
         group.order(AUTHORITY, AuthorityCommands.replace(1, KEYS.get(6).id(), ""))
                 .orThrow();
-        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
 
         Configuration now = group.host.configuration();
-        assertEquals(1, now.seatOf(KEYS.get(6).id()));
+        assertEquals(1, now.replicaIdOf(KEYS.get(6).id()));
         assertTrue(now.isStandby(4));
         assertEquals(List.of(), skipped(), "the seat's new key is not convicted");
         assertEquals(1, group.host.faultRecord().replacementsLeft());
@@ -332,7 +332,7 @@ class ConvictionsTest {
         group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
                 .orThrow();
         assertFalse(group.host.proposalLacksConsent(), "consents that are on their way find no proposal");
-        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         group.endorseAll();
         assertEquals(0, group.host.configuration().number());
     }
@@ -367,7 +367,7 @@ class ConvictionsTest {
         sanction(1);
         takeOver(4).orThrow();
         group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
-        expect(HostStatus.RECONFIGURATION_REFUSED, takeOver(4));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
         assertTrue(group.host.faultRecord().advice().orElseThrow().contains("resume"));
 
         group.order(AUTHORITY, AuthorityCommands.resume()).orThrow();

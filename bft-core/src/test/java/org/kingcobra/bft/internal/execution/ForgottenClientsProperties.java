@@ -20,7 +20,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
@@ -50,7 +50,7 @@ class ForgottenClientsProperties {
 
     private final Map<OperationId, Integer> executions = new TreeMap<>();
 
-    private ReplicaHost host(int places) {
+    private BatchExecutor host(int places) {
         Service counter = new Service() {
             @Override
             public Reply apply(Ordered command, Context context) {
@@ -58,11 +58,11 @@ class ForgottenClientsProperties {
                 return Reply.DONE;
             }
         };
-        return new ReplicaHost(
+        return new BatchExecutor(
                 GENESIS,
                 bytes -> new EnvelopeCheck(GENESIS.groupId(), (client, digest, signature) -> true).check(bytes),
                 List.of(new Mount(1, "counter", space -> counter)),
-                new HostRules(2, 8, places, 4_000));
+                new ExecutionLimits(2, 8, places, 4_000));
     }
 
     private static ByteString sign(int client, long first, int operations) {
@@ -88,7 +88,7 @@ class ForgottenClientsProperties {
     void nothingRunsTwiceAndNewcomersAreServed(
             @ForAll("traffic") List<List<Step>> traffic, @ForAll @IntRange(min = 3, max = 7) int places)
             throws Exception {
-        ReplicaHost host = host(places);
+        BatchExecutor host = host(places);
         List<ByteString> old = new ArrayList<>();
         Map<Integer, Long> lateNumbers = new TreeMap<>();
         for (List<Step> steps : traffic) {
@@ -116,7 +116,7 @@ class ForgottenClientsProperties {
                                 execution.leaves().get(i).leaf())
                         .getReply()
                         .getResults(0);
-                boolean isServed = result.getStatus() == HostStatus.DONE.code();
+                boolean isServed = result.getStatus() == CoreStatus.DONE.code();
                 Statistics.label("outcome").collect(isServed ? "served" : "expired");
                 assertTrue(isServed || !mustBeServed.get(i), "status " + result.getStatus());
             }
@@ -128,7 +128,7 @@ class ForgottenClientsProperties {
     /** Else one envelope could use up the numbers of everybody who comes later. */
     @Example
     void nobodyCanUseUpTheNumbersOfOthers() {
-        ReplicaHost host = host(1);
+        BatchExecutor host = host(1);
         for (long first : List.of(Long.MAX_VALUE - 1, 1L << 40, Limits.operationMax(1) + 1)) {
             Execution execution = host.apply(new DecidedBatch(
                     host.sequence() + 1, List.of(sign(0, first + host.sequence() * first, 1))));

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -33,13 +33,13 @@ final class GovernedHost {
     static final int WINDOW = 3;
     static final Identity AUTHORITY = ServiceHarness.identity("authority");
     static final List<Identity> KEYS = IntStream.range(0, 7)
-            .mapToObj(seat -> ServiceHarness.identity("replica " + seat))
+            .mapToObj(replicaId -> ServiceHarness.identity("replica " + replicaId))
             .toList();
     static final Genesis GENESIS = new Genesis(
             Digest.ZERO.bytes(), KEYS.stream().limit(4).map(Identity::id).toList(), Optional.of(AUTHORITY.id()));
     static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
-    ReplicaHost host;
+    BatchExecutor host;
     private final Genesis genesis;
     private long operation;
 
@@ -67,13 +67,13 @@ final class GovernedHost {
         }
     }
 
-    private ReplicaHost fresh() {
+    private BatchExecutor fresh() {
         Mount deposits = new Mount(1, "deposits", space -> new Deposits(space.map("held", Codec.CLIENT, Codec.LONG)));
-        return new ReplicaHost(
+        return new BatchExecutor(
                 genesis,
                 new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()),
                 List.of(deposits),
-                new HostRules(WINDOW, 10));
+                new ExecutionLimits(WINDOW, 10));
     }
 
     void transferState() throws MalformedStateException {
@@ -137,7 +137,7 @@ final class GovernedHost {
         endorseAll();
     }
 
-    static void expect(HostStatus status, Reply reply) {
+    static void expect(CoreStatus status, Reply reply) {
         assertEquals(status.code(), reply.status(), reply::toString);
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -26,7 +26,7 @@ class HostReadTest {
     private final ServiceHarness harness = ServiceHarness.with(new Mount(TAG, "shelf", Shelf::new), Register.MOUNT);
 
     private Reply read(String query) {
-        return harness.unwrap(ReplicaHost.class).read(TAG, ByteString.copyFromUtf8(query));
+        return harness.unwrap(BatchExecutor.class).read(TAG, ByteString.copyFromUtf8(query));
     }
 
     @Test
@@ -42,25 +42,26 @@ class HostReadTest {
     @Test
     void aReadThatFailsIsRefusedAndChangesNothing() {
         var before = harness.stateRoots();
-        assertTrue(read("fail").is(HostStatus.SERVICE_FAILED));
+        assertTrue(read("fail").is(CoreStatus.SERVICE_FAILED));
         assertEquals(before, harness.stateRoots());
     }
 
     @Test
     void aServiceThatSaysNothingOfReadsIsNotReadable() {
-        assertTrue(harness.unwrap(ReplicaHost.class)
+        assertTrue(harness.unwrap(BatchExecutor.class)
                 .read(Register.TAG, ByteString.EMPTY)
-                .is(HostStatus.NOT_READABLE));
+                .is(CoreStatus.NOT_READABLE));
     }
 
     @Test
     void nobodyReadsWhereNoServiceIs() {
-        assertTrue(harness.unwrap(ReplicaHost.class).read(99, ByteString.EMPTY).is(HostStatus.UNKNOWN_SERVICE));
+        assertTrue(
+                harness.unwrap(BatchExecutor.class).read(99, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
     }
 
     @Test
     void anAnswerThatIsTooLargeIsRefused() {
-        assertTrue(read("large").is(HostStatus.RESULT_TOO_LARGE));
+        assertTrue(read("large").is(CoreStatus.RESULT_TOO_LARGE));
     }
 
     @Test
@@ -68,7 +69,7 @@ class HostReadTest {
         ServiceHarness alone = ServiceHarness.with(Mount.of(Constant::new));
         assertEquals(
                 "42",
-                alone.unwrap(ReplicaHost.class)
+                alone.unwrap(BatchExecutor.class)
                         .read(Mount.STATE_MACHINE_TAG, ByteString.EMPTY)
                         .text());
     }

@@ -40,15 +40,15 @@ class HostValidationTest {
     private static final int WINDOW = 3;
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> ServiceHarness.identity("replica " + seat))
+            .mapToObj(replicaId -> ServiceHarness.identity("replica " + replicaId))
             .toList();
     private static final Genesis GENESIS = new Genesis(
             ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),
             REPLICAS.stream().map(Identity::id).toList());
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
-    private final ReplicaHost host =
-            new ReplicaHost(GENESIS, CHECK, List.of(Register.MOUNT), new HostRules(WINDOW, 128));
+    private final BatchExecutor host =
+            new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), new ExecutionLimits(WINDOW, 128));
     private final HostValidation validation = new HostValidation(new CheckedEnvelopes(CHECK), () -> host);
 
     private static ByteString envelope(Identity who, long number, long floor) {

@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.order.Batch;
 import org.kingcobra.bft.internal.order.Event;
@@ -41,29 +41,29 @@ class PermittedClientsTest {
     void aRegistrarKeepsTheListAndARefusalIsFinal() throws MalformedStateException {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.listedBy(REGISTRAR.id())))
                 .orThrow();
-        expect(HostStatus.NOT_THE_AUTHORITY, group.order(REGISTRAR, AuthorityCommands.serve(ClientPolicy.OPEN)));
-        expect(HostStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.permit(ALICE.id())));
+        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(REGISTRAR, AuthorityCommands.serve(ClientPolicy.OPEN)));
+        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.permit(ALICE.id())));
         ByteString early = depositForAlice(ALICE);
-        expect(HostStatus.CLIENT_NOT_PERMITTED, group.order(early));
+        expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(early));
         group.order(REGISTRAR, AuthorityCommands.permit(ALICE.id())).orThrow();
         group.transferState();
-        expect(HostStatus.CLIENT_NOT_PERMITTED, group.order(early));
-        expect(HostStatus.DONE, group.order(depositForAlice(ALICE)));
+        expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(early));
+        expect(CoreStatus.DONE, group.order(depositForAlice(ALICE)));
         group.order(REGISTRAR, AuthorityCommands.revoke(ALICE.id())).orThrow();
-        expect(HostStatus.CLIENT_NOT_PERMITTED, group.order(depositForAlice(ALICE)));
+        expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(depositForAlice(ALICE)));
     }
 
     @Test
     void aSufficientDepositAdmitsAClient() {
         expect(
-                HostStatus.UNKNOWN_SERVICE,
+                CoreStatus.UNKNOWN_SERVICE,
                 group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.withDeposit(7, 2))));
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.withDeposit(1, 2)))
                 .orThrow();
         group.order(depositForAlice(AUTHORITY)).orThrow();
-        expect(HostStatus.CLIENT_NOT_PERMITTED, group.order(depositForAlice(ALICE)));
+        expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(depositForAlice(ALICE)));
         group.order(depositForAlice(AUTHORITY)).orThrow();
-        expect(HostStatus.DONE, group.order(depositForAlice(ALICE)));
+        expect(CoreStatus.DONE, group.order(depositForAlice(ALICE)));
     }
 
     @Test
@@ -113,10 +113,12 @@ class PermittedClientsTest {
         return new HostValidation(new CheckedEnvelopes(CHECK), () -> group.host);
     }
 
-    private OrderingReplica replica(int seat) {
+    private OrderingReplica replica(int replicaId) {
         return new OrderingReplica(
                 new OrderingReplica.Replica(
-                        Membership.first(group.host.configurations(), Ed25519.fastest()), seat, KEYS.get(seat)),
+                        Membership.first(group.host.configurations(), Ed25519.fastest()),
+                        replicaId,
+                        KEYS.get(replicaId)),
                 OrderSettings.DEFAULT,
                 validation(),
                 Incarnation.first(4));

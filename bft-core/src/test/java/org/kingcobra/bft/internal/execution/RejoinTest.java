@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
@@ -24,12 +24,12 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class RejoinTest {
-    private static final HostRules RULES = new HostRules(3, 10);
+    private static final ExecutionLimits RULES = new ExecutionLimits(3, 10);
     private static final ByteString FIRST = ByteString.EMPTY;
     private static final ByteString SECOND = nonce(2);
     private static final ByteString THIRD = nonce(3);
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> ServiceHarness.identity("replica " + seat))
+            .mapToObj(replicaId -> ServiceHarness.identity("replica " + replicaId))
             .toList();
     private static final Genesis GENESIS = new Genesis(
             ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),
@@ -37,11 +37,11 @@ class RejoinTest {
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest());
 
     private final Map<Identity, Long> numbers = new TreeMap<>(java.util.Comparator.comparing(Identity::id));
-    private ReplicaHost host = host();
+    private BatchExecutor host = host();
     private Execution execution = new Execution(0, host.chainHead(), List.of(), new MerkleTree(List.of()));
 
-    private static ReplicaHost host() {
-        return new ReplicaHost(GENESIS, CHECK, List.of(Register.MOUNT), RULES);
+    private static BatchExecutor host() {
+        return new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), RULES);
     }
 
     private static ByteString nonce(int first) {
@@ -81,7 +81,7 @@ class RejoinTest {
     @Test
     void aNewIncarnationIsAMemberAWindowLater() {
         assertEquals(new MembershipChange(0, 1, List.of(FIRST, FIRST, FIRST, FIRST), 0, List.of()), host.membership());
-        assertEquals(HostStatus.DONE.code(), rejoin(REPLICAS.get(2), SECOND));
+        assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), SECOND));
         MembershipChange next = new MembershipChange(1, 4, List.of(FIRST, FIRST, SECOND, FIRST), 0, List.of());
         assertEquals(0, host.membership().id());
         assertEquals(Optional.of(next), host.nextMembership());
@@ -92,20 +92,20 @@ class RejoinTest {
 
     @Test
     void nobodyButAReplicaMayRejoin() {
-        assertEquals(HostStatus.NOT_A_REPLICA.code(), rejoin(ServiceHarness.identity("alice"), SECOND));
+        assertEquals(CoreStatus.NOT_A_REPLICA.code(), rejoin(ServiceHarness.identity("alice"), SECOND));
     }
 
     @Test
     void aNonceOfAnotherSizeIsMalformed() {
-        assertEquals(HostStatus.MALFORMED_COMMAND.code(), rejoin(REPLICAS.get(0), ByteString.EMPTY));
+        assertEquals(CoreStatus.MALFORMED_COMMAND.code(), rejoin(REPLICAS.get(0), ByteString.EMPTY));
     }
 
     @Test
     void aNonceIsUsedOnce() {
         rejoin(REPLICAS.get(2), SECOND);
-        assertEquals(HostStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
+        assertEquals(CoreStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
         idleUpTo(20);
-        assertEquals(HostStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
+        assertEquals(CoreStatus.REJOINED_ALREADY.code(), rejoin(REPLICAS.get(2), SECOND));
         assertEquals(1, host.membership().id());
     }
 
@@ -114,10 +114,10 @@ class RejoinTest {
         rejoin(REPLICAS.get(2), SECOND);
         ByteString other = rejoin(REPLICAS.get(1), THIRD, 1, 1);
         for (int i = 0; i < 2; i++) {
-            assertEquals(HostStatus.CHANGE_PENDING.code(), order(other));
+            assertEquals(CoreStatus.CHANGE_PENDING.code(), order(other));
             assertEquals(List.of(Digest.of(other)), execution.waitingOn());
         }
-        assertEquals(HostStatus.DONE.code(), order(other), "it was not executed before");
+        assertEquals(CoreStatus.DONE.code(), order(other), "it was not executed before");
         assertEquals(List.of(), execution.waitingOn());
         assertEquals(
                 List.of(FIRST, THIRD, SECOND, FIRST),
@@ -127,25 +127,25 @@ class RejoinTest {
     @Test
     void aSeatBeginsOneIncarnationInAnIntervalAndAWindowForEachSeat() {
         rejoin(REPLICAS.get(2), SECOND);
-        assertEquals(HostStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
+        assertEquals(CoreStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
         assertEquals(List.of(), execution.waitingOn());
         idleUpTo(1 + 10 + 4 * 3 - 2);
-        assertEquals(HostStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
-        assertEquals(HostStatus.DONE.code(), rejoin(REPLICAS.get(2), THIRD));
+        assertEquals(CoreStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
+        assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), THIRD));
     }
 
     @Test
     void aRejoinThatLeavesEarlierOnesUnexpiredIsMalformed() {
-        assertEquals(HostStatus.MALFORMED_COMMAND.code(), order(rejoin(REPLICAS.get(2), SECOND, 2, 1)));
-        assertEquals(HostStatus.DONE.code(), order(rejoin(REPLICAS.get(2), SECOND, 3, 3)));
+        assertEquals(CoreStatus.MALFORMED_COMMAND.code(), order(rejoin(REPLICAS.get(2), SECOND, 2, 1)));
+        assertEquals(CoreStatus.DONE.code(), order(rejoin(REPLICAS.get(2), SECOND, 3, 3)));
     }
 
     /** With the shortest interval that there may be: the liar asks first whenever nothing is pending. */
     @Test
     void whoseTurnItIsNotKeepsItsPlaceAndSitsAfterOneIncarnationOfEachLiar() {
-        HostRules shortest = new HostRules(3, 3);
-        host = new ReplicaHost(GENESIS, CHECK, List.of(Register.MOUNT), shortest);
-        assertEquals(HostStatus.DONE.code(), rejoin(REPLICAS.get(2), nonce(100)));
+        ExecutionLimits shortest = new ExecutionLimits(3, 3);
+        host = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), shortest);
+        assertEquals(CoreStatus.DONE.code(), rejoin(REPLICAS.get(2), nonce(100)));
         ByteString waiting = rejoin(REPLICAS.get(1), SECOND, 1, 1);
         for (int i = 0; !host.membership().nonces().get(1).equals(SECOND); i++) {
             assertTrue(i < 2 * shortest.window(), "it must have got its turn");
@@ -158,13 +158,13 @@ class RejoinTest {
     void aRestoredHostKnowsTheMembershipsAndRefusesAlike() throws MalformedStateException {
         rejoin(REPLICAS.get(2), SECOND);
         MembershipChange next = host.nextMembership().orElseThrow();
-        ReplicaHost restored = host();
+        BatchExecutor restored = host();
         restored.restore(host.snapshot());
         assertEquals(host.stateRoots(), restored.stateRoots());
         host = restored;
         assertEquals(Optional.of(next), host.nextMembership());
-        assertEquals(HostStatus.CHANGE_PENDING.code(), rejoin(REPLICAS.get(1), THIRD));
+        assertEquals(CoreStatus.CHANGE_PENDING.code(), rejoin(REPLICAS.get(1), THIRD));
         idleUpTo(20);
-        assertEquals(HostStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
+        assertEquals(CoreStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -56,7 +56,7 @@ class ServiceFailureTest {
         for (String where : List.of("apply ", "hear ")) {
             Reply reply = execute(where + what);
 
-            assertEquals(Reply.refused(HostStatus.SERVICE_FAILED, name), reply);
+            assertEquals(Reply.refused(CoreStatus.SERVICE_FAILED, name), reply);
             assertEquals(before, harness.stateRoots().get("shelf"));
         }
         assertEquals(2, harness.failures().size());
@@ -73,7 +73,7 @@ class ServiceFailureTest {
 
         Reply reply = harness.execute(ALICE, Shelf.TAG, command);
 
-        assertTrue(reply.is(HostStatus.SERVICE_FAILED));
+        assertTrue(reply.is(CoreStatus.SERVICE_FAILED));
         assertEquals(reply, second.execute(ALICE, Shelf.TAG, command));
     }
 
@@ -82,7 +82,7 @@ class ServiceFailureTest {
     void aLengthThatNoArrayOrTextCanHaveIsRefused() {
         for (String what : List.of("longest array", "longest text")) {
             Reply reply = execute("apply " + what);
-            assertEquals(Reply.refused(HostStatus.SERVICE_FAILED, Error.class.getName()), reply);
+            assertEquals(Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()), reply);
         }
     }
 
@@ -122,8 +122,8 @@ class ServiceFailureTest {
     @Test
     void aTickThatFailsOrIsRefusedAboveIsReportedEachTime() {
         execute("apply at each tick");
-        assertTrue(harness.advanceTo(10).is(HostStatus.SERVICE_FAILED));
-        assertTrue(harness.advanceTo(20).is(HostStatus.SERVICE_FAILED));
+        assertTrue(harness.advanceTo(10).is(CoreStatus.SERVICE_FAILED));
+        assertTrue(harness.advanceTo(20).is(CoreStatus.SERVICE_FAILED));
         assertEquals(
                 List.of("shelf", "shelf"),
                 harness.failures().stream().map(ServiceHarness.Failure::service).toList());
@@ -135,15 +135,15 @@ class ServiceFailureTest {
 
     @Test
     void aReadThatFailsIsReportedWithTheNextBatch() {
-        Reply reply = harness.unwrap(ReplicaHost.class).read(Shelf.TAG, ByteString.copyFromUtf8("overflow"));
-        assertEquals(Reply.refused(HostStatus.SERVICE_FAILED, Error.class.getName()), reply);
+        Reply reply = harness.unwrap(BatchExecutor.class).read(Shelf.TAG, ByteString.copyFromUtf8("overflow"));
+        assertEquals(Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()), reply);
         execute("a book");
         assertEquals(1, harness.failures().size());
     }
 
     @Test
     void whoSwallowsTheEndOfItsWorkIsEndedAllTheSame() {
-        assertTrue(execute("go on for ever").is(HostStatus.TOO_MUCH_WORK));
+        assertTrue(execute("go on for ever").is(CoreStatus.TOO_MUCH_WORK));
         assertFalse(harness.service(Shelf.class).texts.contains("go on for ever"));
     }
 
@@ -153,7 +153,7 @@ class ServiceFailureTest {
 
         Reply reply = account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("withdraw"));
 
-        assertTrue(reply.effective() && reply.is(HostStatus.SERVICE_FAILED));
+        assertTrue(reply.effective() && reply.is(CoreStatus.SERVICE_FAILED));
         assertEquals(NullPointerException.class.getName(), reply.text());
         assertEquals(
                 "90",
@@ -167,11 +167,11 @@ class ServiceFailureTest {
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
 
         assertThrows(StackOverflowError.class, () -> account.snapshot());
-        var checkpoint = account.unwrap(ReplicaHost.class).checkpoint().image();
+        var checkpoint = account.unwrap(BatchExecutor.class).checkpoint().image();
 
         assertThrows(
                 MalformedStateException.class,
-                () -> account.unwrap(ReplicaHost.class).restore(checkpoint));
+                () -> account.unwrap(BatchExecutor.class).restore(checkpoint));
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.EMPTY);
         assertEquals(1, account.failures().size());
     }

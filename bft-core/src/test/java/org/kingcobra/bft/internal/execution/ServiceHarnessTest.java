@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -51,7 +51,7 @@ class ServiceHarnessTest {
     @Test
     void anExpectedFailureBecomesAReplyAlsoInARestoredCopy() {
         ServiceHarness copy = harness.expectingFailures().restoredCopy();
-        assertTrue(copy.execute(ALICE, TAG, ByteString.EMPTY).is(HostStatus.SERVICE_FAILED));
+        assertTrue(copy.execute(ALICE, TAG, ByteString.EMPTY).is(CoreStatus.SERVICE_FAILED));
         assertEquals(1, copy.failures().size());
     }
 }

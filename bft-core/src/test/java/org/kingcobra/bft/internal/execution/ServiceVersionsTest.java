@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -49,17 +49,17 @@ class ServiceVersionsTest {
         group.host = host(NEW, BILLING);
     }
 
-    private static ReplicaHost host(Mount... mounts) {
-        return ReplicaHost.upgradable(
-                GENESIS, CHECK, List.of(mounts), new HostRules(GovernedHost.WINDOW, 10), Ed25519.fastest());
+    private static BatchExecutor host(Mount... mounts) {
+        return BatchExecutor.upgradable(
+                GENESIS, CHECK, List.of(mounts), new ExecutionLimits(GovernedHost.WINDOW, 10), Ed25519.fastest());
     }
 
-    private Reply announce(int seat, Mount... mounts) {
-        return group.order(KEYS.get(seat), host(mounts).announcement());
+    private Reply announce(int replicaId, Mount... mounts) {
+        return group.order(KEYS.get(replicaId), host(mounts).announcement());
     }
 
     private void announce(List<Integer> seats, Mount... mounts) {
-        seats.forEach(seat -> announce(seat, mounts).orThrow());
+        seats.forEach(replicaId -> announce(replicaId, mounts).orThrow());
     }
 
     private void beginWithTheOldRelease() {
@@ -93,8 +93,8 @@ class ServiceVersionsTest {
                 .toList();
     }
 
-    private ReplicaHost restored(Mount... mounts) throws MalformedStateException {
-        ReplicaHost other = host(mounts);
+    private BatchExecutor restored(Mount... mounts) throws MalformedStateException {
+        BatchExecutor other = host(mounts);
         other.restore(group.host.snapshot());
         assertEquals(group.host.snapshot(), other.snapshot());
         return other;
@@ -110,7 +110,7 @@ class ServiceVersionsTest {
     void theFirstServicesAreThoseOnWhichAQuorumAgreesInTheirOldestVersion() {
         announce(3, BILLING).orThrow();
         announce(List.of(0, 1), NEW);
-        expect(HostStatus.UNKNOWN_SERVICE, send(Shop.TAG, "add"));
+        expect(CoreStatus.UNKNOWN_SERVICE, send(Shop.TAG, "add"));
         announce(2, NEW).orThrow();
         assertEquals("1", send(Shop.TAG, "add").text());
         assertEquals(
@@ -142,7 +142,7 @@ class ServiceVersionsTest {
         ByteString last =
                 group.envelope(KEYS.get(2), HostCommands.TAG, host(NEW).announcement());
         expect(
-                HostStatus.MALFORMED_COMMAND,
+                CoreStatus.MALFORMED_COMMAND,
                 orderTogether(last, command(Shop.TAG, "price")).get(1));
         assertEquals(new ServiceStatus(Shop.TAG, "shop", 1, 2, 2, group.host.sequence() + 1, List.of()), shop());
         assertEquals("1", send(Shop.TAG, "price").text());
@@ -151,11 +151,11 @@ class ServiceVersionsTest {
     @Test
     void readsAndAgreedTimeSeeTheVersionInForce() {
         beginWithTheOldRelease();
-        List.of(0, 1).forEach(seat -> group.order(KEYS.get(seat), HostCommands.clockReading(5)));
+        List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), HostCommands.clockReading(5)));
         assertEquals(
                 "version 1 at 0", group.host.read(Shop.TAG, ByteString.EMPTY).text());
         announce(List.of(0, 1, 2, 3), NEW);
-        List.of(0, 1).forEach(seat -> group.order(KEYS.get(seat), HostCommands.clockReading(7)));
+        List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), HostCommands.clockReading(7)));
         assertEquals(
                 "version 2 at 7", group.host.read(Shop.TAG, ByteString.EMPTY).text());
     }
@@ -164,7 +164,7 @@ class ServiceVersionsTest {
     void bothReleasesHaveEqualStatesUntilTheSwitchAndThenTheOldOneStops() throws MalformedStateException {
         beginWithTheOldRelease();
         announce(List.of(0, 1, 2), NEW, BILLING);
-        ReplicaHost old = restored(OLD);
+        BatchExecutor old = restored(OLD);
         for (ByteString envelope :
                 List.of(command(Shop.TAG, "add"), command(Shop.TAG, "price"), command(BILLING.tag(), "add"))) {
             old.apply(DecidedBatch.wrapping(old.sequence() + 1, List.of(envelope.toByteArray())));
@@ -223,7 +223,7 @@ class ServiceVersionsTest {
                         List.of(new RequestedOperation(
                                 HostCommands.TAG, host(OLD).announcement()))))
                 .orThrow();
-        expect(HostStatus.UPGRADE_REFUSED, group.order(withheld));
+        expect(CoreStatus.UPGRADE_REFUSED, group.order(withheld));
         assertEquals(1, shop().versionInForce());
     }
 
@@ -231,7 +231,7 @@ class ServiceVersionsTest {
     void aVersionNeverGoesBack() {
         announce(List.of(0, 1, 2, 3), NEW);
         announce(List.of(0, 1, 2, 3), OLD);
-        expect(HostStatus.UPGRADE_REFUSED, order(Shop.TAG, 1));
+        expect(CoreStatus.UPGRADE_REFUSED, order(Shop.TAG, 1));
         assertEquals(2, shop().versionInForce());
     }
 
@@ -239,12 +239,12 @@ class ServiceVersionsTest {
     void aFaultyReplicaCanHoldASwitchUpButCannotForceOne() {
         beginWithTheOldRelease();
         announce(0, NEW.withVersions(1, 99), BILLING).orThrow();
-        expect(HostStatus.UPGRADE_REFUSED, order(Shop.TAG, 2));
+        expect(CoreStatus.UPGRADE_REFUSED, order(Shop.TAG, 2));
         announce(0, NEW.withVersions(99, 99)).orThrow();
         announce(List.of(1, 2, 3), NEW);
         assertEquals(List.of(0), shop().awaitedVoters());
-        expect(HostStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(1), AuthorityCommands.upgrade(Shop.TAG, 2)));
-        expect(HostStatus.UPGRADE_REFUSED, order(Shop.TAG, 99));
+        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(1), AuthorityCommands.upgrade(Shop.TAG, 2)));
+        expect(CoreStatus.UPGRADE_REFUSED, order(Shop.TAG, 99));
         order(Shop.TAG, 2).orThrow();
         assertEquals(2, shop().versionInForce());
         order(Shop.TAG, 2).orThrow();
@@ -255,7 +255,7 @@ class ServiceVersionsTest {
         beginWithTheOldRelease();
         announce(0, OLD, new Mount(BILLING.tag(), "other", BILLING.factory())).orThrow();
         announce(List.of(1, 2, 3), OLD, BILLING);
-        expect(HostStatus.UNKNOWN_SERVICE, send(BILLING.tag(), "add"));
+        expect(CoreStatus.UNKNOWN_SERVICE, send(BILLING.tag(), "add"));
         order(BILLING.tag(), 1).orThrow();
         assertEquals("1", send(BILLING.tag(), "add").text());
     }
@@ -263,7 +263,7 @@ class ServiceVersionsTest {
     @Test
     void announcementsOfClientsAndMalformedOnesChangeNothing() {
         beginWithTheOldRelease();
-        expect(HostStatus.NOT_A_REPLICA, group.order(CLIENT, host(NEW).announcement()));
+        expect(CoreStatus.NOT_A_REPLICA, group.order(CLIENT, host(NEW).announcement()));
         ServiceProto valid =
                 ServiceRange.of(OLD, List.of(), new ServiceSchema(List.of())).encode();
         for (List<ServiceProto> services : List.of(
@@ -277,7 +277,7 @@ class ServiceVersionsTest {
             HostCommand command = HostCommand.newBuilder()
                     .setAnnounce(AnnouncementProto.newBuilder().addAllServices(services))
                     .build();
-            expect(HostStatus.MALFORMED_COMMAND, group.order(KEYS.get(0), command.toByteString()));
+            expect(CoreStatus.MALFORMED_COMMAND, group.order(KEYS.get(0), command.toByteString()));
         }
         assertEquals(List.of(0, 1, 2, 3), shop().awaitedVoters());
     }
@@ -287,7 +287,7 @@ class ServiceVersionsTest {
         beginWithTheOldRelease();
         announce(List.of(1, 2, 3), NEW);
         group.change(AuthorityCommands.transferTo(new Authority(List.of(AUTHORITY.id(), CLIENT.id()), 2)));
-        expect(HostStatus.APPROVAL_RECORDED, order(Shop.TAG, 2));
+        expect(CoreStatus.APPROVAL_RECORDED, order(Shop.TAG, 2));
         assertEquals(1, shop().versionInForce());
         group.order(CLIENT, AuthorityCommands.upgrade(Shop.TAG, 2)).orThrow();
         assertEquals(2, shop().versionInForce());
@@ -342,7 +342,7 @@ class ServiceVersionsTest {
         });
         group.host = host(late);
         announce(List.of(0, 1, 2), late);
-        expect(HostStatus.SERVICE_FAILED, send(Shop.TAG, "switch"));
+        expect(CoreStatus.SERVICE_FAILED, send(Shop.TAG, "switch"));
         restored(late);
         assertThrows(
                 IllegalStateException.class,

@@ -34,8 +34,8 @@ class SpentAsOfProperties {
             .toList();
 
     /** So that places and room for results run out all the time. */
-    private static HostRules small(int window) {
-        return new HostRules(window, 1, window % 2 == 0 ? 3 : 5, 1_500);
+    private static ExecutionLimits small(int window) {
+        return new ExecutionLimits(window, 1, window % 2 == 0 ? 3 : 5, 1_500);
     }
 
     /** An envelope: whose, and what of the numbers from 1 to 9. */
@@ -56,7 +56,7 @@ class SpentAsOfProperties {
     void everyVoterGivesTheAnswerOfTheStateWBefore(
             @ForAll("batches") List<List<Request>> batches, @ForAll @IntRange(min = 1, max = 4) int window)
             throws MalformedStateException {
-        ClientWindows windows = empty(window);
+        ClientTable windows = empty(window);
         List<List<Page>> after = new ArrayList<>();
         after.add(windows.pages());
         long sequence = 0;
@@ -71,10 +71,10 @@ class SpentAsOfProperties {
         }
     }
 
-    private static void compare(ClientWindows executed, List<List<Page>> after, long sequence, int window)
+    private static void compare(ClientTable executed, List<List<Page>> after, long sequence, int window)
             throws MalformedStateException {
         for (long asOf = Math.max(0, sequence + 1 - window); asOf <= sequence; asOf++) {
-            ClientWindows then = copy(after.get((int) asOf), window);
+            ClientTable then = copy(after.get((int) asOf), window);
             for (int client = 0; client < CLIENTS.size(); client++) {
                 for (int first = 1; first < 9; first++) {
                     Envelope asked = new Request(client, first, 2, 1).envelope();
@@ -86,17 +86,17 @@ class SpentAsOfProperties {
         }
     }
 
-    private static ClientWindows empty(int window) {
-        return new ClientWindows(List.of(), small(window));
+    private static ClientTable empty(int window) {
+        return new ClientTable(List.of(), small(window));
     }
 
-    private static ClientWindows copy(List<Page> pages, int window) throws MalformedStateException {
-        ClientWindows copy = empty(window);
+    private static ClientTable copy(List<Page> pages, int window) throws MalformedStateException {
+        ClientTable copy = empty(window);
         copy.restore(pages);
         return copy;
     }
 
-    private static void execute(ClientWindows windows, Envelope envelope) {
+    private static void execute(ClientTable windows, Envelope envelope) {
         ClientWindow window = windows.open(envelope.sender());
         window.raiseFloor(envelope.floor());
         new EnvelopeExecution(envelope, window, index -> Reply.done("twenty bytes of reply"))

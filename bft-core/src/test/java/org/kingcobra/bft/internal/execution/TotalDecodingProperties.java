@@ -140,7 +140,7 @@ class TotalDecodingProperties {
     @Property(tries = 300)
     void aSnapshotThatAnybodyTouchedRestoresOrIsMalformed(@ForAll("mutations") Mutations mutations) {
         StateImage touched = touched(mutations);
-        ReplicaHost fresh = new ReplicaHost(GENESIS, CHECK, List.of(Register.MOUNT));
+        BatchExecutor fresh = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
         try {
             fresh.restore(touched);
         } catch (MalformedStateException e) {
@@ -168,7 +168,7 @@ class TotalDecodingProperties {
     }
 
     private static SignedReply newReply() {
-        ReplicaHost host = new ReplicaHost(GENESIS, CHECK, List.of(Register.MOUNT));
+        BatchExecutor host = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
         Execution execution = host.apply(DecidedBatch.wrapping(1, List.of(GENUINE.toByteArray())));
         ByteString attestation = SignedReplies.attestation(GENESIS, 0, execution);
         return SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICA, attestation));

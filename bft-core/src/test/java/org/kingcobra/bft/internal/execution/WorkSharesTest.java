@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -70,7 +70,7 @@ class WorkSharesTest {
 
     private static List<String> texts(List<Reply> replies) {
         return replies.stream()
-                .map(reply -> reply.is(HostStatus.AHEAD) ? "ahead" : reply.text())
+                .map(reply -> reply.is(CoreStatus.AHEAD) ? "ahead" : reply.text())
                 .toList();
     }
 
@@ -102,7 +102,7 @@ class WorkSharesTest {
 
     @Test
     void aCommandThatNoBatchCanAffordIsRefusedForGood() {
-        assertTrue(harness.order(envelope(ALICE, 1, MORE_THAN_A_SHARE)).get(0).is(HostStatus.TOO_MUCH_WORK));
+        assertTrue(harness.order(envelope(ALICE, 1, MORE_THAN_A_SHARE)).get(0).is(CoreStatus.TOO_MUCH_WORK));
         assertEquals("1", harness.execute(BOB, 1, ByteString.copyFromUtf8("0")).text());
     }
 
@@ -133,7 +133,7 @@ class WorkSharesTest {
         List<Reply> replies = harness.order(envelope);
 
         assertTrue(
-                replies.get(0).is(HostStatus.SERVICE_FAILED) && replies.get(1).is(HostStatus.AHEAD));
+                replies.get(0).is(CoreStatus.SERVICE_FAILED) && replies.get(1).is(CoreStatus.AHEAD));
     }
 
     @Test

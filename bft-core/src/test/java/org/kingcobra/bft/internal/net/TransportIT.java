@@ -102,15 +102,15 @@ class TransportIT {
         }
 
         @Override
-        public void linked(int seat, Connection connection) {}
+        public void linked(int replicaId, Connection connection) {}
 
         @Override
-        public void unlinked(int seat) {
+        public void unlinked(int replicaId) {
             losses.incrementAndGet();
         }
 
         @Override
-        public void fromReplica(int seat, FrameKind kind, ByteString payload) {
+        public void fromReplica(int replicaId, FrameKind kind, ByteString payload) {
             if (kind == FrameKind.ORDERING) {
                 frames.add(payload);
             }

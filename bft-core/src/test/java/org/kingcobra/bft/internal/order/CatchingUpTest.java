@@ -3,17 +3,17 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.SETTINGS;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.cast;
-import static org.kingcobra.bft.internal.order.Scene.certificate;
-import static org.kingcobra.bft.internal.order.Scene.count;
-import static org.kingcobra.bft.internal.order.Scene.find;
-import static org.kingcobra.bft.internal.order.Scene.propose;
-import static org.kingcobra.bft.internal.order.Scene.said;
-import static org.kingcobra.bft.internal.order.Scene.status;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.SETTINGS;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.cast;
+import static org.kingcobra.bft.internal.order.TestReplica.certificate;
+import static org.kingcobra.bft.internal.order.TestReplica.count;
+import static org.kingcobra.bft.internal.order.TestReplica.find;
+import static org.kingcobra.bft.internal.order.TestReplica.propose;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.status;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -33,7 +33,7 @@ class CatchingUpTest {
 
     @Test
     void whatTheLeaderHasSaidToOthersIsComparedWithoutItsBatch() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.hear(0, propose(0, 1, ONE));
         assertEquals(0, count(scene.hear(2, cast(0, SignedKind.PROPOSE, 0, 1, ONE)), Effect.Report.class));
         assertEquals(0, count(scene.hear(2, cast(2, SignedKind.PROPOSE, 0, 1, TWO)), Effect.Report.class));
@@ -45,12 +45,12 @@ class CatchingUpTest {
 
     @Test
     void whatIsDecidedIsGivenWithItsProofAsMuchAsABatchMayHoldAtATime() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         for (long sequence = 1; sequence <= 5; sequence++) {
-            scene.decides(sequence, Scene.batch("of " + sequence + " which is long: " + "x".repeat(30)));
+            scene.decides(sequence, TestReplica.batch("of " + sequence + " which is long: " + "x".repeat(30)));
         }
         for (long sequence = 6; sequence <= 10; sequence++) {
-            scene.decides(sequence, Scene.batch("of " + sequence));
+            scene.decides(sequence, TestReplica.batch("of " + sequence));
         }
         List<String> two = List.of("Decided >3", "Decided >3");
         assertEquals(two, said(scene.hear(3, status(0, true, 0, 0, 0))));
@@ -60,9 +60,9 @@ class CatchingUpTest {
 
     @Test
     void whoIsNoFurtherGetsOtherDecisionsBeforeTheSameAgain() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         for (long sequence = 1; sequence <= 5; sequence++) {
-            scene.decides(sequence, Scene.batch("of " + sequence + " which is long: " + "x".repeat(30)));
+            scene.decides(sequence, TestReplica.batch("of " + sequence + " which is long: " + "x".repeat(30)));
         }
         assertEquals(List.of(1L, 2L), givenAt(scene, 0));
         assertEquals(List.of(3L, 4L), givenAt(scene, 60));
@@ -71,7 +71,7 @@ class CatchingUpTest {
         assertEquals(List.of(1L, 2L), givenAt(scene, 240));
     }
 
-    private static List<Long> givenAt(Scene scene, long now) {
+    private static List<Long> givenAt(TestReplica scene, long now) {
         scene.now = now;
         return given(scene.hear(3, status(0, true, 0, 0, 0)));
     }
@@ -88,11 +88,11 @@ class CatchingUpTest {
     /** Who takes a state would throw it away. */
     @Test
     void whatLiesBeyondAPeersLogIsNotGivenToIt() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(4, STATE);
-        scene.hear(0, new Message.StableCheckpoint(Scene.checkpoint(4, STATE)));
+        scene.hear(0, new Message.StableCheckpoint(TestReplica.checkpoint(4, STATE)));
         for (long sequence = 5; sequence <= 12; sequence++) {
-            scene.decides(sequence, Scene.batch("of " + sequence));
+            scene.decides(sequence, TestReplica.batch("of " + sequence));
         }
         assertEquals(List.of(), given(scene.hear(3, status(0, true, 0, 0, 0))), "its next decision is gone");
         assertEquals(
@@ -102,7 +102,7 @@ class CatchingUpTest {
 
     @Test
     void aDecisionProvesItself() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         Certificate decision = certificate(SignedKind.ACCEPT, 0, 1, ONE);
         assertEquals(0, count(scene.hear(3, new Message.Decided(decision, TWO)), Effect.Deliver.class));
         Certificate writes = certificate(SignedKind.WRITE, 0, 1, ONE);
@@ -117,14 +117,14 @@ class CatchingUpTest {
 
     @Test
     void decisionsAreDeliveredInOrder() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         assertEquals(0, count(scene.decides(2, TWO), Effect.Deliver.class));
         assertEquals(2, count(scene.decides(1, ONE), Effect.Deliver.class));
     }
 
     @Test
     void whoSeesAQuorumOfVotesAsksForTheBatchAndHelpsOthersToIt() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         for (int from : new int[] {0, 2, 3}) {
             assertEquals(List.of(), said(scene.hearAndWait(from, cast(from, SignedKind.ACCEPT, 0, 1, ONE))));
         }
@@ -139,7 +139,7 @@ class CatchingUpTest {
 
     @Test
     void aQuorumOfWritesAloneIsReasonToAsk() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         for (int from : new int[] {0, 2, 3}) {
             scene.hear(from, cast(from, SignedKind.WRITE, 0, 1, ONE));
         }
@@ -155,7 +155,7 @@ class CatchingUpTest {
         refuses(new Message.Propose(vote(0, SignedKind.PROPOSE, 0, 1, ONE), TWO), "another batch");
         refuses(propose(0, 0, ONE), "no sequence");
         refuses(propose(0, 11, ONE), "too far");
-        refuses(propose(0, 1, Scene.batch("1", "2", "3", "4")), "too many");
+        refuses(propose(0, 1, TestReplica.batch("1", "2", "3", "4")), "too many");
         Vote stolen = new Vote(
                 SignedKind.PROPOSE,
                 new Slot(0, 0, 1),
@@ -163,17 +163,17 @@ class CatchingUpTest {
                 0,
                 vote(2, SignedKind.PROPOSE, 0, 1, ONE).signature());
         refuses(new Message.Propose(stolen, ONE), "signed by another");
-        Scene scene = Scene.of(1);
-        assertEquals(List.of("WRITE 0.1"), said(scene.hear(0, propose(0, 1, Scene.batch("1", "2", "3")))));
+        TestReplica scene = TestReplica.of(1);
+        assertEquals(List.of("WRITE 0.1"), said(scene.hear(0, propose(0, 1, TestReplica.batch("1", "2", "3")))));
         assertEquals(List.of("WRITE 0.2"), said(scene.hear(0, propose(0, 2, ONE))));
         assertEquals(List.of(), said(scene.hear(0, propose(0, 3, ONE))), "beyond the window it waits");
-        scene.decides(1, Scene.batch("1", "2", "3"));
+        scene.decides(1, TestReplica.batch("1", "2", "3"));
         assertEquals(List.of("WRITE 0.3"), said(scene.executes(1)));
     }
 
     @Test
     void proposalsAheadAreKeptAsLongAsThereIsRoom() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         byte[] half = new byte[(int) (Proposing.AHEAD_BYTES_MAX / 2)];
         scene.hear(0, propose(0, 4, Batch.of(List.of(ByteString.copyFrom(half)))));
         scene.hear(0, propose(0, 5, TWO));
@@ -191,12 +191,12 @@ class CatchingUpTest {
     }
 
     private static void refuses(Message message, String why) {
-        assertEquals(List.of(), said(Scene.of(1).hear(0, message)), why);
+        assertEquals(List.of(), said(TestReplica.of(1).hear(0, message)), why);
     }
 
     @Test
     void votesThatAreNoneAreNotCounted() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.hear(0, propose(0, 1, ONE));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
         scene.hear(2, cast(2, SignedKind.PROPOSE, 0, 1, ONE));
@@ -210,7 +210,7 @@ class CatchingUpTest {
 
     @Test
     void aReplicaThatWasRepairedTakesBackWhatItSaidOfItsState() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(4, STATE);
         assertEquals(0, count(scene.hear(3, checkpoint(3, 4, OTHER_STATE)), Effect.Stable.class));
         assertEquals(0, count(scene.hear(0, checkpoint(0, 4, STATE)), Effect.Stable.class));
@@ -219,7 +219,7 @@ class CatchingUpTest {
 
     @Test
     void aCheckpointOfAQuorumIsStableWhereOneHasExecutedAsFar() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(3, STATE);
         scene.decides(4, TWO);
         assertEquals(List.of("CHECKPOINT 0.4"), said(scene.executes(4, STATE)).subList(0, 1));
@@ -234,7 +234,7 @@ class CatchingUpTest {
 
     @Test
     void aCheckpointThatOthersReachedFirstWaits() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(3, STATE);
         for (int from : new int[] {0, 2, 3}) {
             assertEquals(0, count(scene.hear(from, checkpoint(from, 4, STATE)), Effect.Stable.class));
@@ -245,7 +245,7 @@ class CatchingUpTest {
 
     @Test
     void checkpointsThatAreNoneAreNotCounted() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(4, STATE);
         scene.hear(0, checkpoint(0, 4, STATE));
         scene.hear(2, checkpoint(2, 3, STATE));
@@ -265,7 +265,7 @@ class CatchingUpTest {
 
     @Test
     void whoLacksItIsToldOfTheCheckpointAgain() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(4, STATE);
         assertTrue(said(scene.hear(3, status(0, true, 0, 4, 0))).contains("CHECKPOINT 0.4 >3"));
         scene.hear(0, checkpoint(0, 4, STATE));
@@ -277,8 +277,8 @@ class CatchingUpTest {
 
     @Test
     void whoIsFurtherBehindThanLogsReachNeedsAState() {
-        Scene scene = Scene.of(1);
-        Message.StableCheckpoint ahead = new Message.StableCheckpoint(Scene.checkpoint(4, STATE));
+        TestReplica scene = TestReplica.of(1);
+        Message.StableCheckpoint ahead = new Message.StableCheckpoint(TestReplica.checkpoint(4, STATE));
         assertEquals(1, count(scene.hear(0, ahead), Effect.Behind.class));
         Message.StableCheckpoint unproven =
                 new Message.StableCheckpoint(certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), STATE, 0, 2));
@@ -291,16 +291,17 @@ class CatchingUpTest {
 
     @Test
     void whoHasComeToAnotherStateVotesNoMoreUntilItHasTheRightOne() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(4, OTHER_STATE);
-        Message.StableCheckpoint proof = new Message.StableCheckpoint(Scene.checkpoint(4, STATE));
+        Message.StableCheckpoint proof = new Message.StableCheckpoint(TestReplica.checkpoint(4, STATE));
         assertEquals(1, count(scene.hear(0, proof), Effect.Diverged.class));
         assertEquals(0, count(scene.hear(0, proof), Effect.Diverged.class));
         assertTrue(scene.replica.isDiverged());
         assertEquals(Optional.empty(), scene.replica.readMark());
         assertEquals(List.of(), said(scene.hear(0, propose(0, 5, ONE))));
         assertEquals(0, count(scene.decides(5, ONE), Effect.Deliver.class));
-        Event.Restored restored = new Event.Restored(Scene.checkpoint(4, STATE), Roster.genesis(4), Optional.empty());
+        Event.Restored restored =
+                new Event.Restored(TestReplica.checkpoint(4, STATE), Roster.genesis(4), Optional.empty());
         List<Effect> effects = scene.happens(restored);
         assertFalse(scene.replica.isDiverged());
         assertEquals(1, count(effects, Effect.Stable.class));
@@ -311,13 +312,16 @@ class CatchingUpTest {
     /** The earlier state is not given any more, so nothing else would end its silence. */
     @Test
     void whoHasComeRightByItselfVotesAgain() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(4, OTHER_STATE);
         scene.goesTo(8, STATE);
-        scene.hear(0, new Message.StableCheckpoint(Scene.checkpoint(4, STATE)));
+        scene.hear(0, new Message.StableCheckpoint(TestReplica.checkpoint(4, STATE)));
         assertTrue(scene.replica.isDiverged());
         assertEquals(
-                1, count(scene.hear(0, new Message.StableCheckpoint(Scene.checkpoint(8, STATE))), Effect.Stable.class));
+                1,
+                count(
+                        scene.hear(0, new Message.StableCheckpoint(TestReplica.checkpoint(8, STATE))),
+                        Effect.Stable.class));
         assertFalse(scene.replica.isDiverged());
         assertEquals(List.of("WRITE 0.9"), said(scene.hear(0, propose(0, 9, ONE))));
     }
@@ -325,7 +329,7 @@ class CatchingUpTest {
     /** Nobody would ever judge it: a leader could fill the memory of whoever has not heard its proposals. */
     @Test
     void aProposalForWhatWasExecutedIsNotKept() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(1, STATE);
         assertFalse(scene.replica.keepsProposal(1));
         assertEquals(List.of(), said(scene.hear(0, propose(0, 1, TWO))));
@@ -335,18 +339,18 @@ class CatchingUpTest {
 
     @Test
     void aStateThatIsOlderThanOnesOwnIsNotTaken() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.goesTo(5, STATE);
-        scene.happens(new Event.Restored(Scene.checkpoint(4, STATE), Roster.genesis(4), Optional.empty()));
+        scene.happens(new Event.Restored(TestReplica.checkpoint(4, STATE), Roster.genesis(4), Optional.empty()));
         assertEquals(5, scene.replica.executed());
-        scene.happens(new Event.Restored(Scene.checkpoint(8, STATE), Roster.genesis(4), Optional.empty()));
+        scene.happens(new Event.Restored(TestReplica.checkpoint(8, STATE), Roster.genesis(4), Optional.empty()));
         assertEquals(8, scene.replica.executed());
         assertTrue(scene.replica.toString().contains("stable 8"), scene.replica.toString());
     }
 
     @Test
     void aFastReadIsMarkedWithTheHighestAccept() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         assertEquals(Optional.of(new ReadMark(0, 0, 0)), scene.replica.readMark());
         scene.hear(0, propose(0, 2, ONE));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 2, ONE));

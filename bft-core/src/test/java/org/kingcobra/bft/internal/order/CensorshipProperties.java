@@ -79,7 +79,7 @@ class CensorshipProperties {
 
     private static final class Run {
         /** Its pool holds one envelope of each key, and less than the largest rounds. */
-        final Scene follower = ForwardingTest.scene(2, 64, 1 << 25);
+        final TestReplica follower = ForwardingTest.scene(2, 64, 1 << 25);
 
         final Attack attack;
         final ByteString victim;
@@ -147,7 +147,7 @@ class CensorshipProperties {
 
         /** The leader answers every PING. */
         void watch(List<Effect> effects) {
-            List<String> said = Scene.said(effects);
+            List<String> said = TestReplica.said(effects);
             suspects |= said.contains("Suspect");
             if (said.contains("Ping >0")) {
                 watch(follower.hear(0, new Message.Pong()));

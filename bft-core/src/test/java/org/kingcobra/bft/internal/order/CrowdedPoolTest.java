@@ -20,15 +20,15 @@ class CrowdedPoolTest {
             .withPendingEnvelopesMax(1_024)
             .withTimersMicros(1_000, 100, 200);
 
-    private static OrderingReplica replica(int seat) {
-        Validation manyClients = new Scene.Trust() {
+    private static OrderingReplica replica(int replicaId) {
+        Validation manyClients = new TestReplica.Trust() {
             @Override
             public Applicant admits(ByteString envelope, Digest digest) {
                 return Applicant.of(new ClientId(digest.bytes()));
             }
         };
         return new OrderingReplica(
-                new OrderingReplica.Replica(Scene.MEMBERSHIP, seat, Scene.KEYS.get(seat)),
+                new OrderingReplica.Replica(TestReplica.MEMBERSHIP, replicaId, TestReplica.KEYS.get(replicaId)),
                 SETTINGS,
                 manyClients,
                 Incarnation.first(4));
@@ -51,7 +51,7 @@ class CrowdedPoolTest {
 
         assertEquals(
                 Admission.Outcome.TAKEN, follower.submit(envelope("request"), 2).outcome());
-        assertTrue(Scene.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
+        assertTrue(TestReplica.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
     }
 
     @Test
@@ -59,7 +59,7 @@ class CrowdedPoolTest {
         OrderingReplica follower = replica(1);
         forwardMany(3, follower);
         assertEquals(0, follower.pendingEnvelopes());
-        assertFalse(Scene.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
+        assertFalse(TestReplica.said(follower.step(new Event.Tick(), 1_002)).contains("Suspect"));
     }
 
     @Test
@@ -71,10 +71,11 @@ class CrowdedPoolTest {
                     follower.submit(envelope("" + i), 1).outcome());
         }
         // The six oldest are ordered, and no further request comes.
-        List<Batch> awaited = List.of(Scene.batch("0", "1", "2"), Scene.batch("3", "4", "5"));
+        List<Batch> awaited = List.of(TestReplica.batch("0", "1", "2"), TestReplica.batch("3", "4", "5"));
         for (int sequence = 1; sequence <= awaited.size(); sequence++) {
             Batch batch = awaited.get(sequence - 1);
-            Message decided = new Message.Decided(Scene.certificate(SignedKind.ACCEPT, 0, sequence, batch), batch);
+            Message decided =
+                    new Message.Decided(TestReplica.certificate(SignedKind.ACCEPT, 0, sequence, batch), batch);
             follower.step(new Event.Received(0, decided), 600);
             follower.step(new Event.Executed(sequence, Optional.empty(), List.of()), 600);
         }

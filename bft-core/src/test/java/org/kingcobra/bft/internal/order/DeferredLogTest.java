@@ -2,10 +2,10 @@ package org.kingcobra.bft.internal.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.count;
-import static org.kingcobra.bft.internal.order.Scene.propose;
-import static org.kingcobra.bft.internal.order.Scene.said;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.count;
+import static org.kingcobra.bft.internal.order.TestReplica.propose;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
 
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import org.kingcobra.bft.model.Digest;
 class DeferredLogTest {
     private static final Digest STATE = Digest.hasher().add(1).digest();
 
-    private final Scene scene = Scene.of(1);
+    private final TestReplica scene = TestReplica.of(1);
 
     /** Executes up to a multiple of K, and defers the checkpoint there. */
     private List<Effect> defer(long sequence) {
@@ -27,7 +27,7 @@ class DeferredLogTest {
     }
 
     private List<Effect> certify(long sequence) {
-        return scene.hear(0, new Message.StableCheckpoint(Scene.checkpoint(sequence, STATE)));
+        return scene.hear(0, new Message.StableCheckpoint(TestReplica.checkpoint(sequence, STATE)));
     }
 
     @Test
@@ -48,7 +48,7 @@ class DeferredLogTest {
         defer(4);
         assertEquals(1, count(certify(4), Effect.Diverged.class));
 
-        scene.happens(new Event.Restored(Scene.checkpoint(4, STATE), Roster.genesis(4), Optional.empty()));
+        scene.happens(new Event.Restored(TestReplica.checkpoint(4, STATE), Roster.genesis(4), Optional.empty()));
         assertFalse(scene.replica.isDiverged());
         assertEquals(14, scene.replica.logEnd());
     }
@@ -58,7 +58,7 @@ class DeferredLogTest {
         for (int signer : List.of(0, 2, 3)) {
             scene.hear(
                     signer,
-                    new Message.Checkpoint(Scene.vote(signer, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
+                    new Message.Checkpoint(TestReplica.vote(signer, SignedKind.CHECKPOINT, new Slot(0, 0, 4), STATE)));
         }
         assertEquals(1, count(defer(4), Effect.Diverged.class));
     }

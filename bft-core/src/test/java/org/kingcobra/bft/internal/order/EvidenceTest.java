@@ -3,10 +3,10 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.order.Evidence.Equivocation;
 import org.kingcobra.bft.internal.order.Evidence.ForgedEnvelope;
 
 class EvidenceTest {
-    private static final Batch FORGED = Scene.batch("true", "forged");
+    private static final Batch FORGED = TestReplica.batch("true", "forged");
 
     @ParameterizedTest
     @EnumSource(SignedKind.class)
@@ -55,24 +55,25 @@ class EvidenceTest {
     }
 
     /** Replica 1, for which a quorum has written the first batch. */
-    private static Scene certified() {
-        Scene scene = Scene.of(1);
-        scene.hear(0, Scene.propose(0, 1, ONE));
-        scene.hear(0, Scene.cast(0, SignedKind.WRITE, 0, 1, ONE));
+    private static TestReplica certified() {
+        TestReplica scene = TestReplica.of(1);
+        scene.hear(0, TestReplica.propose(0, 1, ONE));
+        scene.hear(0, TestReplica.cast(0, SignedKind.WRITE, 0, 1, ONE));
         assertEquals(
-                List.of("ACCEPT 0.1"), Scene.said(scene.hearAndWait(2, Scene.cast(2, SignedKind.WRITE, 0, 1, ONE))));
+                List.of("ACCEPT 0.1"),
+                TestReplica.said(scene.hearAndWait(2, TestReplica.cast(2, SignedKind.WRITE, 0, 1, ONE))));
         return scene;
     }
 
-    private static long reports(Scene scene, int from, Vote vote) {
-        return Scene.count(scene.hear(from, new Message.VoteMessage(vote)), Effect.Report.class);
+    private static long reports(TestReplica scene, int from, Vote vote) {
+        return TestReplica.count(scene.hear(from, new Message.VoteMessage(vote)), Effect.Report.class);
     }
 
     @Test
     void aVoteThatNobodyNeededConvictsWhoVotesOtherwiseAsWell() {
         Vote unneeded = vote(3, SignedKind.WRITE, 0, 1, ONE);
         Vote other = vote(3, SignedKind.WRITE, 0, 1, TWO);
-        Scene scene = certified();
+        TestReplica scene = certified();
         assertEquals(0, reports(scene, 3, unneeded));
         assertEquals(1, reports(scene, 3, other));
         scene = certified();
@@ -83,7 +84,7 @@ class EvidenceTest {
     @Test
     void aVoteThatWasNotVerifiedConvictsNobodyWhoHasNotSignedIt() {
         Vote other = vote(3, SignedKind.WRITE, 0, 1, TWO);
-        Scene scene = certified();
+        TestReplica scene = certified();
         assertEquals(0, reports(scene, 3, by(vote(3, SignedKind.WRITE, 0, 1, ONE), 2)));
         assertEquals(0, reports(scene, 3, other));
         scene = certified();

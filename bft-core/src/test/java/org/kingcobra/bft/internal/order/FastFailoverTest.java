@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.said;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
 
 import com.google.protobuf.ByteString;
 import java.util.Collections;
@@ -18,17 +18,17 @@ import org.kingcobra.bft.model.Digest;
 
 /** Single rules of fast failover. The simulator's FailoverTest measures whole groups. */
 class FastFailoverTest {
-    private static Scene replica(int seat) {
-        return new Scene(seat, Incarnation.first(4), Scene.SETTINGS);
+    private static TestReplica replica(int replicaId) {
+        return new TestReplica(replicaId, Incarnation.first(4), TestReplica.SETTINGS);
     }
 
     @Test
     void aReplicaThatTimesOutAloneSuspectsAndGoesOnVoting() {
-        Scene scene = replica(2);
+        TestReplica scene = replica(2);
         scene.submit("one");
         assertEquals(List.of("Suspect", "Forward >0", "Status"), said(scene.tickAt(2_000)));
         assertEquals(List.of(), said(scene.hear(3, new Message.Suspect(0, 0))));
-        assertEquals(List.of("WRITE 0.1"), said(scene.hear(0, Scene.propose(0, 1, Scene.ONE))));
+        assertEquals(List.of("WRITE 0.1"), said(scene.hear(0, TestReplica.propose(0, 1, TestReplica.ONE))));
         assertEquals(List.of("STOP 1.0"), said(scene.hear(1, new Message.Suspect(0, 0))));
     }
 
@@ -36,19 +36,19 @@ class FastFailoverTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLeaderJoinsSuspicionsOnceOneIsRepeatedOrBinding(boolean isBinding) {
-        Scene scene = replica(0);
+        TestReplica scene = replica(0);
         scene.hear(1, new Message.Suspect(0, 0));
         assertEquals(List.of(), said(scene.hear(2, new Message.Suspect(0, 0))));
         assertFalse(said(scene.tickAt(500)).contains("Suspect"));
 
-        Message again = isBinding ? Scene.stop(2, 1) : new Message.Suspect(0, 0);
+        Message again = isBinding ? TestReplica.stop(2, 1) : new Message.Suspect(0, 0);
 
         assertEquals(List.of("Suspect", "STOP 1.0"), said(scene.hear(2, again)));
     }
 
     @Test
     void theLeaderGetsTheOldestRequestEarlyAndAgainAfterHalfATimeout() {
-        Scene scene = replica(2);
+        TestReplica scene = replica(2);
         scene.submit("one");
         assertEquals(
                 List.of(false, true, false, true, false),
@@ -60,27 +60,27 @@ class FastFailoverTest {
     /** Otherwise an overloaded leader would get each request n times. */
     @Test
     void aBusyLeaderGetsOneRequestAtATime() {
-        Scene scene = replica(2);
+        TestReplica scene = replica(2);
         scene.submit("a");
         scene.submit("b");
         scene.submit("c");
         assertEquals(1, Collections.frequency(said(scene.tickAt(200)), "Forward >0"));
-        scene.decides(1, Scene.batch("c"));
+        scene.decides(1, TestReplica.batch("c"));
         scene.executes(1);
         assertFalse(said(scene.tickAt(210)).contains("Forward >0"));
-        scene.decides(2, Scene.batch("a"));
+        scene.decides(2, TestReplica.batch("a"));
         scene.executes(2);
         assertTrue(scene.tickAt(220).contains(new Effect.Send(0, new Message.Forward(ByteString.copyFromUtf8("b")))));
     }
 
     @Test
     void aNextLeaderWithAClosedLinkIsSuspectedHoweverLongRequestsHaveWaited() {
-        Scene scene = replica(2);
+        TestReplica scene = replica(2);
         scene.submit("one");
         scene.happens(new Event.Unlinked(1));
         scene.tickAt(5_000);
-        scene.hear(0, Scene.stop(0, 1));
-        scene.hear(3, Scene.stop(3, 1));
+        scene.hear(0, TestReplica.stop(0, 1));
+        scene.hear(3, TestReplica.stop(3, 1));
         assertEquals(List.of("Suspect"), said(scene.tickAt(5_001)));
     }
 
@@ -89,8 +89,8 @@ class FastFailoverTest {
         String[] envelopes = IntStream.rangeClosed(0, Admitting.OVERTAKEN_ANSWERED_MAX)
                 .mapToObj(i -> i == Admitting.OVERTAKEN_ANSWERED_MAX ? "refused" : "spent " + i)
                 .toArray(String[]::new);
-        Scene scene = new Scene(1, Incarnation.first(4), OrderSettings.DEFAULT);
-        scene.decides(1, Scene.batch(envelopes));
+        TestReplica scene = new TestReplica(1, Incarnation.first(4), OrderSettings.DEFAULT);
+        scene.decides(1, TestReplica.batch(envelopes));
         scene.executes(1);
         Function<String, Admitting.Admission.Outcome> request = envelope -> scene.replica
                 .submit(ByteString.copyFromUtf8(envelope), scene.now)
@@ -103,7 +103,7 @@ class FastFailoverTest {
 
     @Test
     void aLeaderThatLagsAWholeWindowAnswersNoPing() {
-        Scene scene = replica(0);
+        TestReplica scene = replica(0);
         assertEquals(List.of("Pong >1"), said(scene.hear(1, new Message.Ping(1))));
         assertEquals(List.of(), said(scene.hear(1, new Message.Ping(2))));
     }
@@ -111,21 +111,21 @@ class FastFailoverTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void earlyStopDataCountsUnlessItsSenderHasOverfilledItsRoom(boolean floods) {
-        Scene scene = replica(1);
+        TestReplica scene = replica(1);
         for (int peer : List.of(2, 3)) {
-            scene.hear(peer, new Message.StopData(Scene.stopData(peer, 1, Scene.knowsNothing())));
+            scene.hear(peer, new Message.StopData(TestReplica.stopData(peer, 1, TestReplica.knowsNothing())));
         }
         if (floods) {
-            scene.hear(3, Scene.propose(3, 1, Scene.batch("x".repeat(EarlyMessages.PEER_BYTES_MAX))));
+            scene.hear(3, TestReplica.propose(3, 1, TestReplica.batch("x".repeat(EarlyMessages.PEER_BYTES_MAX))));
         }
-        scene.hear(2, Scene.stop(2, 1));
-        assertEquals(!floods, said(scene.hear(3, Scene.stop(3, 1))).contains("Sync"));
+        scene.hear(2, TestReplica.stop(2, 1));
+        assertEquals(!floods, said(scene.hear(3, TestReplica.stop(3, 1))).contains("Sync"));
     }
 
     /** The state is small, so two full batches limit what is retained. */
     @Test
     void aDonorRetainsDecisionsForALaggardWithinItsLimitOnly() {
-        Scene scene = new Scene(
+        TestReplica scene = new TestReplica(
                 1,
                 Incarnation.first(4),
                 OrderSettings.DEFAULT
@@ -141,10 +141,11 @@ class FastFailoverTest {
         assertEquals(0, decisionsAfterCheckpoint(scene, 20, 16), "the laggard was silent for too long");
     }
 
-    private static int decisionsAfterCheckpoint(Scene scene, long stable, long laggard) {
+    private static int decisionsAfterCheckpoint(TestReplica scene, long stable, long laggard) {
         scene.now += 300;
         scene.goesTo(stable, Digest.ZERO);
-        scene.hear(0, new Message.StableCheckpoint(Scene.checkpoint(stable, Digest.ZERO)));
-        return Collections.frequency(said(scene.hear(3, Scene.status(0, true, 0, laggard, laggard))), "Decided >3");
+        scene.hear(0, new Message.StableCheckpoint(TestReplica.checkpoint(stable, Digest.ZERO)));
+        return Collections.frequency(
+                said(scene.hear(3, TestReplica.status(0, true, 0, laggard, laggard))), "Decided >3");
     }
 }

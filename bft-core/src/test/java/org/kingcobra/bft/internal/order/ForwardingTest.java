@@ -23,22 +23,22 @@ class ForwardingTest {
     private static final OrderSettings SETTINGS =
             OrderSettings.DEFAULT.withWindow(8, 1 << 20).withTimersMicros(1_000L * TIMEOUT_MILLIS, 100_000, 1_000_000);
 
-    private final Scene follower = scene(2);
+    private final TestReplica follower = scene(2);
     /** When an envelope of client 1 was forwarded. */
     private final List<Long> forwardsMillis = new ArrayList<>();
 
     private final List<Long> suspicionsMillis = new ArrayList<>();
 
-    private static Scene scene(int seat) {
-        return scene(seat, 32, 1 << 20);
+    private static TestReplica scene(int replicaId) {
+        return scene(replicaId, 32, 1 << 20);
     }
 
-    static Scene scene(int seat, int pendingEnvelopesMax, int batchBytesMax) {
-        return new Scene(
-                seat,
+    static TestReplica scene(int replicaId, int pendingEnvelopesMax, int batchBytesMax) {
+        return new TestReplica(
+                replicaId,
                 Incarnation.first(4),
                 SETTINGS.withPendingEnvelopesMax(pendingEnvelopesMax).withBatchesUpTo(400, batchBytesMax),
-                new Scene.Trust() {
+                new TestReplica.Trust() {
                     @Override
                     public Applicant admits(ByteString envelope, Digest digest) {
                         return Applicant.of(
@@ -51,7 +51,7 @@ class ForwardingTest {
         return client + "x".repeat(bytes - 1);
     }
 
-    private static Admission submit(Scene scene, String envelope) {
+    private static Admission submit(TestReplica scene, String envelope) {
         return scene.replica.submit(ByteString.copyFromUtf8(envelope), scene.now);
     }
 
@@ -73,7 +73,7 @@ class ForwardingTest {
         if (follower.replica.nextWakeMicros() <= follower.now) {
             List<Effect> effects = follower.tickAt(follower.now);
             watch(effects);
-            if (Scene.said(effects).contains("Ping >0")) {
+            if (TestReplica.said(effects).contains("Ping >0")) {
                 watch(follower.hear(0, new Message.Pong()));
             }
         }
@@ -95,7 +95,7 @@ class ForwardingTest {
             if (now % 10 == 5) {
                 watch(follower.submit("2 " + now));
             } else if (now % 10 == 7) {
-                order(Scene.batch("2 " + (now - 2)));
+                order(TestReplica.batch("2 " + (now - 2)));
             }
         }
     }
@@ -113,7 +113,7 @@ class ForwardingTest {
     void onlyTheOldestEnvelopeIsForwarded() {
         censor(TIMEOUT_MILLIS / 2, envelope(3, 30_000), envelope(1, 20_000));
         assertEquals(List.of(), forwardsMillis);
-        order(Scene.batch(envelope(3, 30_000)));
+        order(TestReplica.batch(envelope(3, 30_000)));
         advanceTo(TIMEOUT_MILLIS / 2);
         assertEquals(List.of(TIMEOUT_MILLIS / 2L), forwardsMillis);
     }
@@ -124,7 +124,7 @@ class ForwardingTest {
         for (int now = 1; now <= 4_500; now++) {
             advanceTo(now);
             if (now % 900 == 0) {
-                order(Scene.batch("2 " + (now / 900 - 1)));
+                order(TestReplica.batch("2 " + (now / 900 - 1)));
             }
         }
         assertEquals(List.of(), suspicionsMillis);
@@ -133,7 +133,7 @@ class ForwardingTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void onlyAnExecutedOperationRestartsTheTimerOfAnUnfinishedEnvelope(boolean hasProgressed) {
-        Batch batch = Scene.batch("1 long");
+        Batch batch = TestReplica.batch("1 long");
         EnvelopeWork work = new EnvelopeWork(
                 batch.digests().get(0), new ClientId(Digest.ZERO.bytes()), 6, 1_000, hasProgressed, false);
         watch(follower.submit("1 long"));
@@ -152,7 +152,7 @@ class ForwardingTest {
         submit(follower, "1 waits");
         follower.now += 600_000;
         assertEquals(Admission.Outcome.KNOWN, submit(follower, "1 waits").outcome());
-        order(Scene.batch("2 other"));
+        order(TestReplica.batch("2 other"));
         assertEquals(Admission.Outcome.BUSY, submit(follower, "1 waits").outcome());
         assertEquals(1, follower.replica.pendingEnvelopes());
     }
@@ -164,8 +164,8 @@ class ForwardingTest {
         for (int now = 0; now < TIMEOUT_MILLIS / 8; now += 5) {
             advanceTo(now);
             watch(follower.submit("2 " + now));
-            Batch next = Scene.batch("2 " + now, "0 " + now);
-            watch(follower.hear(0, Scene.propose(0, 1 + now / 5, next)));
+            Batch next = TestReplica.batch("2 " + now, "0 " + now);
+            watch(follower.hear(0, TestReplica.propose(0, 1 + now / 5, next)));
             if (!open.isEmpty()) {
                 order(open);
             }
@@ -179,7 +179,7 @@ class ForwardingTest {
     @ParameterizedTest
     @CsvSource({"200, false", "900000, false", "200, true", "900000, true"})
     void aFloodOfManyKeysKeepsNoForwardedEnvelopeFromTheFirstPlace(int bytes, boolean wasPending) {
-        Scene leader = scene(0);
+        TestReplica leader = scene(0);
         ByteString forwarded = ByteString.copyFromUtf8(envelope(1, bytes));
         submit(leader, "2 oldest");
         if (wasPending) {
@@ -195,29 +195,29 @@ class ForwardingTest {
 
     @Test
     void aPeerHasOneSlot() {
-        Scene leader = scene(0);
+        TestReplica leader = scene(0);
         for (int i = 0; i < 100; i++) {
             leader.replica.step(
                     new Event.Received(2, new Message.Forward(ByteString.copyFromUtf8("1 " + i))), leader.now);
         }
-        assertEquals(Scene.batch("1 99"), written(leader));
+        assertEquals(TestReplica.batch("1 99"), written(leader));
     }
 
     @Test
     void aLeaderDropsSpentEnvelopesAndProposesTheNextOnesAtOnce() {
-        Scene leader = new Scene(0, Incarnation.first(4), Scene.SETTINGS, new Scene.Trust() {
+        TestReplica leader = new TestReplica(0, Incarnation.first(4), TestReplica.SETTINGS, new TestReplica.Trust() {
             @Override
             public Batch proposable(Batch all) {
                 return all.only(i -> !isSpent(all.envelopes().get(i), Digest.ZERO));
             }
         });
         List.of("spent 1", "spent 2", "spent 3", "open").forEach(envelope -> submit(leader, envelope));
-        assertEquals(Scene.batch("open"), written(leader));
+        assertEquals(TestReplica.batch("open"), written(leader));
         assertEquals(1, leader.replica.pendingEnvelopes());
     }
 
     /** The first batch that the leader logs when its inbox is empty. */
-    private static Batch written(Scene leader) {
+    private static Batch written(TestReplica leader) {
         return leader.replica.step(new Event.Settled(), leader.now).stream()
                 .filter(effect -> effect instanceof Effect.Append append && append.entry() instanceof LogRecord.Wrote)
                 .map(effect -> ((LogRecord.Wrote) ((Effect.Append) effect).entry()).batch())

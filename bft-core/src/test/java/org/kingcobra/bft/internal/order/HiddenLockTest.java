@@ -3,13 +3,13 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.certificate;
-import static org.kingcobra.bft.internal.order.Scene.knowsNothing;
-import static org.kingcobra.bft.internal.order.Scene.stopData;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.certificate;
+import static org.kingcobra.bft.internal.order.TestReplica.knowsNothing;
+import static org.kingcobra.bft.internal.order.TestReplica.stopData;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.kingcobra.bft.verify.OfflineVerifier;
 class HiddenLockTest {
     private static final int ME = 3;
     private static final Vote ACCEPT = vote(ME, SignedKind.ACCEPT, 1, 5, ONE);
-    private static final long K = Scene.SETTINGS.checkpointInterval();
+    private static final long K = TestReplica.SETTINGS.checkpointInterval();
     private static final Roster FIRST = Roster.genesis(4);
     private static final Roster SECOND = FIRST.replaced(2, TWO.digest(), 2);
 
@@ -44,14 +44,15 @@ class HiddenLockTest {
         Membership signers = MEMBERSHIP.inHistory(TWO.digest());
         ByteString body = MessageCodec.encode(knowsNothing());
         HiddenLock evidence = new HiddenLock(
-                signers.sign(ME, Scene.KEYS.get(ME), SignedKind.ACCEPT, ACCEPT.slot(), ONE.digest()),
+                signers.sign(ME, TestReplica.KEYS.get(ME), SignedKind.ACCEPT, ACCEPT.slot(), ONE.digest()),
                 new SignedStopData(
-                        signers.sign(ME, Scene.KEYS.get(ME), SignedKind.STOP_DATA, new Slot(0, 2, 0), Digest.of(body)),
+                        signers.sign(
+                                ME, TestReplica.KEYS.get(ME), SignedKind.STOP_DATA, new Slot(0, 2, 0), Digest.of(body)),
                         body));
         ByteString bytes = MessageCodec.encode(evidence, signers);
         assertEquals(Optional.of(evidence), MessageCodec.decodeEvidence(bytes));
         assertEquals(
-                Optional.of(Scene.KEYS.get(ME).id()),
+                Optional.of(TestReplica.KEYS.get(ME).id()),
                 new OfflineVerifier(MEMBERSHIP.chain(), Ed25519.fastest()).convicted(bytes));
     }
 
@@ -73,7 +74,8 @@ class HiddenLockTest {
     void aReplicaThatHasExecutedTheSequenceNeedsNoLock() {
         assertTrue(proves(ACCEPT, stopData(ME, 2, executed(4))));
         assertFalse(proves(ACCEPT, stopData(ME, 2, executed(5))));
-        StopDataBody stable = new StopDataBody(Optional.of(Scene.checkpoint(5, Digest.ZERO)), List.of(), List.of());
+        StopDataBody stable =
+                new StopDataBody(Optional.of(TestReplica.checkpoint(5, Digest.ZERO)), List.of(), List.of());
         assertFalse(proves(ACCEPT, stopData(ME, 2, stable)));
     }
 
@@ -105,7 +107,7 @@ class HiddenLockTest {
     }
 
     /** Lets the replica hear a proposal and the WRITEs of all others. */
-    private static List<Effect> offer(Scene scene, Slot slot, Batch batch) {
+    private static List<Effect> offer(TestReplica scene, Slot slot, Batch batch) {
         int leader = MEMBERSHIP.numbered(slot.membership()).leader(slot.regency());
         List<Effect> effects = new ArrayList<>(
                 scene.hear(leader, new Message.Propose(vote(leader, SignedKind.PROPOSE, slot, batch.digest()), batch)));
@@ -116,7 +118,7 @@ class HiddenLockTest {
         return effects;
     }
 
-    private static List<SignedStopData> changeLeader(Scene scene, long membership) {
+    private static List<SignedStopData> changeLeader(TestReplica scene, long membership) {
         List<Effect> effects = new ArrayList<>();
         for (int from = 0; from < ME; from++) {
             effects.addAll(scene.hear(
@@ -129,7 +131,7 @@ class HiddenLockTest {
                 .toList();
     }
 
-    private static List<Effect> restore(Scene scene, long sequence, Roster roster) {
+    private static List<Effect> restore(TestReplica scene, long sequence, Roster roster) {
         Slot slot = new Slot(roster.membership(), 0, sequence);
         return scene.happens(new Event.Restored(
                 certificate(SignedKind.CHECKPOINT, slot, Digest.ZERO, 0, 1, 2), roster, Optional.empty()));
@@ -142,14 +144,14 @@ class HiddenLockTest {
                 .toList();
     }
 
-    private static Scene restarted(Roster roster, List<LogRecord> records) {
-        return Scene.of(ME, new Incarnation(Digest.ZERO, roster, Optional.empty(), Optional.empty(), records));
+    private static TestReplica restarted(Roster roster, List<LogRecord> records) {
+        return TestReplica.of(ME, new Incarnation(Digest.ZERO, roster, Optional.empty(), Optional.empty(), records));
     }
 
     @Test
     void aDecisionOfAnotherMembershipDoesNotDisplaceTheLock() {
-        Scene scene = Scene.of(ME);
-        assertTrue(Scene.said(offer(scene, new Slot(0, 0, 2), ONE)).contains("ACCEPT 0.2"));
+        TestReplica scene = TestReplica.of(ME);
+        assertTrue(TestReplica.said(offer(scene, new Slot(0, 0, 2), ONE)).contains("ACCEPT 0.2"));
         scene.hear(
                 0, new Message.Decided(certificate(SignedKind.ACCEPT, new Slot(1, 0, 2), TWO.digest(), 0, 1, 2), TWO));
         assertFalse(proves(
@@ -158,13 +160,13 @@ class HiddenLockTest {
 
     @Test
     void aReplicaThatIsLedBackToAnEarlierMembershipVotesThereNoMore() {
-        Scene scene = Scene.of(ME);
+        TestReplica scene = TestReplica.of(ME);
         assertEquals(1, changeLeader(scene, 0).size());
         List<LogRecord> carried = records(restore(scene, K, SECOND));
         restore(scene, 2 * K, FIRST);
-        assertEquals(List.of(), Scene.said(offer(scene, new Slot(0, 0, 2 * K + 1), ONE)));
+        assertEquals(List.of(), TestReplica.said(offer(scene, new Slot(0, 0, 2 * K + 1), ONE)));
         assertEquals(List.of(), changeLeader(scene, 0));
-        assertEquals(List.of(), Scene.said(offer(restarted(FIRST, carried), new Slot(0, 0, 1), ONE)));
+        assertEquals(List.of(), TestReplica.said(offer(restarted(FIRST, carried), new Slot(0, 0, 1), ONE)));
     }
 
     @Test
@@ -176,7 +178,7 @@ class HiddenLockTest {
                     vote(ME, SignedKind.ACCEPT, slot, ONE.digest()),
                     certificate(SignedKind.WRITE, slot, ONE.digest(), 0, 1, 2)));
         }
-        Scene scene = restarted(FIRST.replaced(0, TWO.digest(), 1), records);
+        TestReplica scene = restarted(FIRST.replaced(0, TWO.digest(), 1), records);
         assertFalse(proves(
                 vote(ME, SignedKind.ACCEPT, later, ONE.digest()),
                 changeLeader(scene, 1).get(0)));

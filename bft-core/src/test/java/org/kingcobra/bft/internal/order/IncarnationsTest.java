@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.cast;
-import static org.kingcobra.bft.internal.order.Scene.certificate;
-import static org.kingcobra.bft.internal.order.Scene.count;
-import static org.kingcobra.bft.internal.order.Scene.propose;
-import static org.kingcobra.bft.internal.order.Scene.said;
-import static org.kingcobra.bft.internal.order.Scene.stop;
-import static org.kingcobra.bft.internal.order.Scene.stopData;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.cast;
+import static org.kingcobra.bft.internal.order.TestReplica.certificate;
+import static org.kingcobra.bft.internal.order.TestReplica.count;
+import static org.kingcobra.bft.internal.order.TestReplica.propose;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.stop;
+import static org.kingcobra.bft.internal.order.TestReplica.stopData;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -38,46 +38,51 @@ class IncarnationsTest {
 
     @Test
     void aLeaderProposesWhatWaitsWithinTheWindow() {
-        Scene leader = Scene.of(0);
+        TestReplica leader = TestReplica.of(0);
         List<Effect> first = leader.submit("a");
         assertEquals(List.of("PROPOSE 0.1", "WRITE 0.1"), said(first));
         assertEquals(2, count(first, Effect.Append.class), "that it leads, and its WRITE");
         assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(leader.submit("b")));
         assertEquals(List.of(), said(leader.submit("c")), "the window is full");
-        leader.hear(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, Scene.batch("a")), Scene.batch("a")));
+        leader.hear(
+                2,
+                new Message.Decided(
+                        certificate(SignedKind.ACCEPT, 0, 1, TestReplica.batch("a")), TestReplica.batch("a")));
         assertEquals(List.of("PROPOSE 0.3", "WRITE 0.3"), said(leader.executes(1)));
         assertEquals(List.of(), said(leader.submit("refused")));
     }
 
     @Test
     void aLeaderGoesRoundWhatIsDecidedAlready() {
-        Scene leader = Scene.of(0);
+        TestReplica leader = TestReplica.of(0);
         leader.hear(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE));
         assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(leader.submit("a")));
     }
 
     @Test
     void whoLedBeforeItsRestartStepsDown() {
-        Scene leader = Scene.of(0, remembering(new LogRecord.Led(new Slot(0, 0, 0))));
+        TestReplica leader = TestReplica.of(0, remembering(new LogRecord.Led(new Slot(0, 0, 0))));
         List<String> said = said(leader.submit("a"));
         assertEquals(List.of("STOP 1.0"), said);
-        Scene other = Scene.of(1, remembering(new LogRecord.Led(new Slot(0, 0, 0))));
+        TestReplica other = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(0, 0, 0))));
         assertEquals(List.of(), said(other.submit("a")));
     }
 
     @Test
     void whoLedARegencyBeforeItsRestartSyncsItNoMore() {
-        Scene leader = Scene.of(1, remembering(new LogRecord.Led(new Slot(0, 1, 0))));
+        TestReplica leader = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(0, 1, 0))));
         assertEquals(List.of("STOP 2.0"), said(leader.tickAt(1)).subList(0, 1));
         for (int from : new int[] {0, 2, 3}) {
             assertEquals(
-                    List.of(), said(leader.hear(from, new Message.StopData(stopData(from, 1, Scene.knowsNothing())))));
+                    List.of(),
+                    said(leader.hear(from, new Message.StopData(stopData(from, 1, TestReplica.knowsNothing())))));
         }
     }
 
     @Test
     void whoVotedBeforeItsRestartVotesForNothingElse() {
-        Scene scene = Scene.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
+        TestReplica scene =
+                TestReplica.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
         assertEquals(List.of(), said(scene.hear(0, propose(0, 1, TWO))));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
         assertEquals(List.of("ACCEPT 0.1"), said(scene.hearAndWait(2, cast(2, SignedKind.WRITE, 0, 1, ONE))));
@@ -85,7 +90,8 @@ class IncarnationsTest {
 
     @Test
     void whatWasVotedOnBeforeTheRestartIsWaitedFor() {
-        Scene scene = Scene.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
+        TestReplica scene =
+                TestReplica.of(1, remembering(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 1, ONE), ONE)));
         assertFalse(said(scene.tickAt(1)).contains("Suspect"));
         assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
         assertTrue(said(scene.waitUntil(1_001)).contains("Suspect"));
@@ -93,14 +99,15 @@ class IncarnationsTest {
 
     @Test
     void whoPromisedBeforeItsRestartKeepsItsPromise() {
-        Scene scene = Scene.of(2, remembering(new LogRecord.Stopped(stop(2, 1).vote())));
+        TestReplica scene =
+                TestReplica.of(2, remembering(new LogRecord.Stopped(stop(2, 1).vote())));
         assertEquals(List.of(), said(scene.hear(0, propose(0, 1, ONE))));
     }
 
     @Test
     void aDecisionOfTheLogIsDeliveredAgainAndNotWrittenAgain() {
         Certificate decision = certificate(SignedKind.ACCEPT, 0, 1, ONE);
-        Scene scene = Scene.of(1, remembering(new LogRecord.Decided(decision, ONE)));
+        TestReplica scene = TestReplica.of(1, remembering(new LogRecord.Decided(decision, ONE)));
         List<Effect> effects = scene.tickAt(1);
         assertEquals(1, count(effects, Effect.Deliver.class));
         assertEquals(0, count(effects, Effect.Append.class));
@@ -113,13 +120,13 @@ class IncarnationsTest {
                 Digest.ZERO,
                 GENESIS,
                 Optional.empty(),
-                Optional.of(Scene.checkpoint(4, STATE)),
+                Optional.of(TestReplica.checkpoint(4, STATE)),
                 List.of(
                         new LogRecord.Decided(old, ONE),
                         new LogRecord.Wrote(vote(1, SignedKind.WRITE, 0, 4, ONE), ONE),
                         new LogRecord.Accepted(
                                 vote(1, SignedKind.ACCEPT, 0, 4, ONE), certificate(SignedKind.WRITE, 0, 4, ONE))));
-        Scene scene = Scene.of(1, incarnation);
+        TestReplica scene = TestReplica.of(1, incarnation);
         assertEquals(4, scene.replica.executed());
         assertEquals(0, count(scene.tickAt(1), Effect.Deliver.class));
         assertTrue(scene.replica.toString().contains("stable 4"));
@@ -127,7 +134,7 @@ class IncarnationsTest {
 
     @Test
     void anIncarnationWithoutMemoryOnlyAsks() {
-        Scene scene = Scene.of(1, Incarnation.amnesiac(4, NONCE));
+        TestReplica scene = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
         assertFalse(scene.replica.takesPart());
         assertEquals(Optional.empty(), scene.replica.readMark());
         assertEquals(List.of(), said(scene.hear(0, propose(0, 1, ONE))));
@@ -137,7 +144,7 @@ class IncarnationsTest {
         assertEquals(0, count(scene.tickAt(200), Effect.Rejoin.class), "it does not know yet how far others are");
         scene.happens(new Event.UpToDate());
         assertEquals(1, count(scene.tickAt(300), Effect.Rejoin.class));
-        assertEquals(List.of(), said(scene.hear(2, Scene.status(0, true, 0, 0, 0))), "answers nobody");
+        assertEquals(List.of(), said(scene.hear(2, TestReplica.status(0, true, 0, 0, 0))), "answers nobody");
         scene.goesTo(4, STATE);
         assertTrue(scene.replica.toString().contains("executed 4"));
     }
@@ -145,7 +152,7 @@ class IncarnationsTest {
     @Test
     void aMembershipEndsWhereTheNextBeginsAndItsRestIsFilled() {
         Roster next = GENESIS.replaced(3, NONCE, 3);
-        Scene leader = Scene.of(0);
+        TestReplica leader = TestReplica.of(0);
         leader.hear(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE));
         List<Effect> effects = leader.happens(new Event.Executed(1, Optional.of(next), List.of()));
         assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(effects), "an empty batch, and nothing beyond");
@@ -158,7 +165,7 @@ class IncarnationsTest {
 
     @Test
     void theRestOfAMembershipIsWaitedFor() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.decides(1, ONE);
         scene.happens(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
 
@@ -168,14 +175,14 @@ class IncarnationsTest {
 
     @Test
     void whatALeaderProposesWhereAnotherMembershipHasDecidedIsIgnored() {
-        Scene scene = Scene.of(2);
-        scene.hear(0, Scene.stop(0, 1));
-        scene.hear(3, Scene.stop(3, 1));
+        TestReplica scene = TestReplica.of(2);
+        scene.hear(0, TestReplica.stop(0, 1));
+        scene.hear(3, TestReplica.stop(3, 1));
         List<SignedStopData> proofs = List.of(
-                stopData(0, 1, Scene.knowsNothing()),
-                stopData(1, 1, Scene.knowsNothing()),
-                stopData(3, 1, Scene.knowsNothing()));
-        scene.hear(1, Scene.sync(new Slot(0, 1, 0), proofs));
+                stopData(0, 1, TestReplica.knowsNothing()),
+                stopData(1, 1, TestReplica.knowsNothing()),
+                stopData(3, 1, TestReplica.knowsNothing()));
+        scene.hear(1, TestReplica.sync(new Slot(0, 1, 0), proofs));
         assertEquals(List.of("WRITE 1.1"), said(scene.hear(1, propose(1, 1, ONE))));
         scene.decides(1, ONE);
         scene.happens(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
@@ -195,7 +202,10 @@ class IncarnationsTest {
                 .withPendingEnvelopesMax(100)
                 .withTimersMicros(1_000, 100, 200);
         OrderingReplica replica = new OrderingReplica(
-                new Replica(Scene.MEMBERSHIP, 1, Scene.KEYS.get(1)), settings, new Scene.Trust(), Incarnation.first(4));
+                new Replica(TestReplica.MEMBERSHIP, 1, TestReplica.KEYS.get(1)),
+                settings,
+                new TestReplica.Trust(),
+                Incarnation.first(4));
         for (int i = 0; i < 50; i++) {
             replica.submit(ByteString.copyFromUtf8("reading " + i), 1);
         }
@@ -206,7 +216,7 @@ class IncarnationsTest {
     @Test
     void anEnvelopeThatWaitsIsNotVerifiedAgain() {
         List<ByteString> verified = new ArrayList<>();
-        Validation validation = new Scene.Trust() {
+        Validation validation = new TestReplica.Trust() {
             @Override
             public Applicant admits(ByteString envelope, Digest digest) {
                 verified.add(envelope);
@@ -214,7 +224,10 @@ class IncarnationsTest {
             }
         };
         OrderingReplica replica = new OrderingReplica(
-                new Replica(Scene.MEMBERSHIP, 1, Scene.KEYS.get(1)), Scene.SETTINGS, validation, Incarnation.first(4));
+                new Replica(TestReplica.MEMBERSHIP, 1, TestReplica.KEYS.get(1)),
+                TestReplica.SETTINGS,
+                validation,
+                Incarnation.first(4));
         ByteString late = ByteString.copyFromUtf8("late");
         for (int from : new int[] {0, 2, 3}) {
             replica.step(new Event.Received(from, new Message.Forward(late)), 1);
@@ -237,7 +250,7 @@ class IncarnationsTest {
 
     @Test
     void nobodyVotesUnderSeatsThatEnd() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.decides(1, ONE);
         scene.happens(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
         assertEquals(List.of("WRITE 0.2"), said(scene.hear(0, propose(0, 2, Batch.EMPTY))));
@@ -247,7 +260,7 @@ class IncarnationsTest {
     /** Whoever had the seat before may have signed none of them, and then nobody could vote beyond the end of the log. */
     @Test
     void whoIsSeatedSignsTheCheckpointsOfMembershipsBeforeThatAreNotStable() {
-        Scene young = Scene.of(1, Incarnation.amnesiac(4, NONCE));
+        TestReplica young = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
         young.goesTo(3, STATE);
         young.decides(4, ONE);
         young.decides(5, TWO);
@@ -264,9 +277,9 @@ class IncarnationsTest {
     @Test
     void whoIsReplacedTakesNoPartAndWhoIsSeatedDoes() {
         Roster next = GENESIS.replaced(1, NONCE, 3);
-        Scene old = Scene.of(1);
-        Scene young = Scene.of(1, Incarnation.amnesiac(4, NONCE));
-        for (Scene scene : List.of(old, young)) {
+        TestReplica old = TestReplica.of(1);
+        TestReplica young = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
+        for (TestReplica scene : List.of(old, young)) {
             scene.decides(1, ONE);
             scene.happens(new Event.Executed(1, Optional.of(next), List.of()));
             scene.decides(2, TWO);
@@ -279,7 +292,7 @@ class IncarnationsTest {
 
     @Test
     void oneMembershipFollowsOnTheOther() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.decides(1, ONE);
         Roster skipping = GENESIS.replaced(1, NONCE, 3).replaced(2, NONCE, 5);
         assertThrows(
@@ -290,8 +303,8 @@ class IncarnationsTest {
     @Test
     void aRestoredStateBringsItsMembership() {
         Roster next = GENESIS.replaced(3, NONCE, 3);
-        Scene scene = Scene.of(0);
-        scene.happens(new Event.Restored(Scene.checkpoint(4, STATE), next, Optional.empty()));
+        TestReplica scene = TestReplica.of(0);
+        scene.happens(new Event.Restored(TestReplica.checkpoint(4, STATE), next, Optional.empty()));
         assertEquals(Optional.of(new ReadMark(1, 4, 4)), scene.replica.readMark());
         Slot slot = new Slot(1, 0, 5);
         Message.Propose proposal = new Message.Propose(vote(0, SignedKind.PROPOSE, slot, ONE.digest()), ONE);
@@ -302,17 +315,18 @@ class IncarnationsTest {
     /** As after a restart (rule 10), although it was elsewhere when this run began. */
     @Test
     void whoComesByAStateIntoARegencyThatItLedBeforeStepsDownAtOnce() {
-        Scene scene = Scene.of(1, remembering(new LogRecord.Led(new Slot(1, 1, 0))));
+        TestReplica scene = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(1, 1, 0))));
         assertEquals(List.of(), said(scene.tickAt(1)), "another leads here");
-        Event given = new Event.Restored(Scene.checkpoint(4, STATE), GENESIS.replaced(3, NONCE, 3), Optional.empty());
+        Event given =
+                new Event.Restored(TestReplica.checkpoint(4, STATE), GENESIS.replaced(3, NONCE, 3), Optional.empty());
         assertEquals(List.of("Status", "STOP 2.0"), said(scene.happens(given)));
     }
 
     @Test
     void equalStepsGiveEqualEffects() {
         for (int me = 0; me < 4; me++) {
-            Scene first = Scene.of(me);
-            Scene second = Scene.of(me);
+            TestReplica first = TestReplica.of(me);
+            TestReplica second = TestReplica.of(me);
             assertEquals(first.submit("a"), second.submit("a"));
             assertEquals(first.hear(0, propose(0, 1, ONE)), second.hear(0, propose(0, 1, ONE)));
             assertEquals(first.replica.nextWakeMicros(), second.replica.nextWakeMicros());
@@ -321,10 +335,11 @@ class IncarnationsTest {
 
     @Test
     void whoHearsOfDecisionsOfAMembershipToComeCanStillLeaveItsLeader() {
-        Scene scene = Scene.of(2);
-        Membership next = Scene.MEMBERSHIP.numbered(1);
+        TestReplica scene = TestReplica.of(2);
+        Membership next = TestReplica.MEMBERSHIP.numbered(1);
         Certificate later = Certificate.of(List.of(0, 1, 3).stream()
-                .map(seat -> next.sign(seat, Scene.KEYS.get(seat), SignedKind.ACCEPT, new Slot(1, 0, 5), ONE.digest()))
+                .map(replicaId -> next.sign(
+                        replicaId, TestReplica.KEYS.get(replicaId), SignedKind.ACCEPT, new Slot(1, 0, 5), ONE.digest()))
                 .toList());
         scene.hear(0, new Message.Decided(later, ONE));
         scene.hear(0, stop(0, 1));
@@ -335,7 +350,7 @@ class IncarnationsTest {
                 .flatMap(data -> MessageCodec.decodeStopData(data.body()).stream())
                 .findFirst()
                 .orElseThrow();
-        assertTrue(told.provesPast(Scene.MEMBERSHIP, Scene.SETTINGS, known -> false), told::toString);
-        assertTrue(told.provesBeyond(0, Scene.MEMBERSHIP), told::toString);
+        assertTrue(told.provesPast(TestReplica.MEMBERSHIP, TestReplica.SETTINGS, known -> false), told::toString);
+        assertTrue(told.provesBeyond(0, TestReplica.MEMBERSHIP), told::toString);
     }
 }

@@ -34,7 +34,8 @@ import org.kingcobra.bft.model.GroupSize;
 /** A message must not cost its receiver much more memory than what the receiver counts for it. */
 class InflatedMessagesTest {
     private static final int FIELDS = 500_000;
-    private static final ByteString VOTE = MessageCodec.encode(Scene.cast(2, SignedKind.WRITE, 0, 1, Scene.ONE));
+    private static final ByteString VOTE =
+            MessageCodec.encode(TestReplica.cast(2, SignedKind.WRITE, 0, 1, TestReplica.ONE));
 
     /** A decoded vote is a slice of its message, so it would keep the padding in memory. */
     @Test
@@ -54,10 +55,12 @@ class InflatedMessagesTest {
     @Test
     void aCertificateWithMoreSignersThanAnyGroupHasIsRefused() {
         TreeMap<Integer, ByteString> signatures = new TreeMap<>();
-        IntStream.rangeClosed(0, GroupSize.MAX_REPLICAS).forEach(seat -> signatures.put(seat, ByteString.EMPTY));
-        Certificate padded = new Certificate(SignedKind.ACCEPT, new Slot(0, 0, 1), Scene.ONE.digest(), signatures);
+        IntStream.rangeClosed(0, GroupSize.MAX_REPLICAS)
+                .forEach(replicaId -> signatures.put(replicaId, ByteString.EMPTY));
+        Certificate padded =
+                new Certificate(SignedKind.ACCEPT, new Slot(0, 0, 1), TestReplica.ONE.digest(), signatures);
 
-        assertFalse(MessageCodec.decode(MessageCodec.encode(new Message.Decided(padded, Scene.ONE)))
+        assertFalse(MessageCodec.decode(MessageCodec.encode(new Message.Decided(padded, TestReplica.ONE)))
                 .isPresent());
     }
 

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.SETTINGS;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.certificate;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.SETTINGS;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.certificate;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import java.util.List;
 import java.util.Optional;
@@ -156,7 +156,7 @@ class InstancesTest {
 
     @Test
     void theWindowIsBehindWhatWasExecutedAndWithinTheLog() {
-        Instances instances = new Instances(SETTINGS, Optional.of(Scene.checkpoint(4, ONE.digest())));
+        Instances instances = new Instances(SETTINGS, Optional.of(TestReplica.checkpoint(4, ONE.digest())));
         assertEquals(4, instances.executed());
         assertFalse(instances.isOpen(4));
         assertTrue(instances.isOpen(5));
@@ -177,16 +177,16 @@ class InstancesTest {
         Instances instances = new Instances(SETTINGS, Optional.empty());
         instances.at(1);
         instances.at(5);
-        isABug(() -> instances.stabilise(Scene.checkpoint(0, ONE.digest())));
-        instances.stabilise(Scene.checkpoint(4, ONE.digest()));
+        isABug(() -> instances.stabilise(TestReplica.checkpoint(0, ONE.digest())));
+        instances.stabilise(TestReplica.checkpoint(4, ONE.digest()));
         assertTrue(instances.find(1).isEmpty());
         assertTrue(instances.find(5).isPresent());
         assertEquals(1, instances.after(4).size());
         assertEquals(0, instances.after(5).size());
-        instances.restore(Scene.checkpoint(8, ONE.digest()));
+        instances.restore(TestReplica.checkpoint(8, ONE.digest()));
         assertEquals(8, instances.executed());
         assertEquals(8, instances.delivered());
-        isABug(() -> instances.stabilise(Scene.checkpoint(4, ONE.digest())));
+        isABug(() -> instances.stabilise(TestReplica.checkpoint(4, ONE.digest())));
     }
 
     @Test

@@ -3,17 +3,17 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.cast;
-import static org.kingcobra.bft.internal.order.Scene.certificate;
-import static org.kingcobra.bft.internal.order.Scene.find;
-import static org.kingcobra.bft.internal.order.Scene.knowsNothing;
-import static org.kingcobra.bft.internal.order.Scene.propose;
-import static org.kingcobra.bft.internal.order.Scene.said;
-import static org.kingcobra.bft.internal.order.Scene.stop;
-import static org.kingcobra.bft.internal.order.Scene.stopData;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.cast;
+import static org.kingcobra.bft.internal.order.TestReplica.certificate;
+import static org.kingcobra.bft.internal.order.TestReplica.find;
+import static org.kingcobra.bft.internal.order.TestReplica.knowsNothing;
+import static org.kingcobra.bft.internal.order.TestReplica.propose;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.stop;
+import static org.kingcobra.bft.internal.order.TestReplica.stopData;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.Digest;
 class LeaderChangeTest {
 
     private static Message.Sync sync(long regency, SignedStopData... proofs) {
-        return Scene.sync(new Slot(0, regency, 0), List.of(proofs));
+        return TestReplica.sync(new Slot(0, regency, 0), List.of(proofs));
     }
 
     private static Message.Sync sync(long regency, StopDataBody body) {
@@ -39,7 +39,7 @@ class LeaderChangeTest {
 
     @Test
     void whoWaitsTooLongAsksForAnotherLeaderAndSaysSoAgain() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.submit("operation");
         assertTrue(said(scene.waitUntil(101)).contains("Status"), "tells that it is busy first");
         assertFalse(said(scene.waitUntil(1_000)).contains("Suspect"));
@@ -49,18 +49,18 @@ class LeaderChangeTest {
         assertFalse(said(scene.tickAt(9_001)).contains("STOP 1.0"), "once is enough");
         assertTrue(scene.replica.toString().contains("regency 0, stopped 1, executed 0, stable 0, waiting 1"));
         scene.now = 9_100;
-        assertTrue(said(scene.hear(3, Scene.status(0, true, 0, 0, 0))).contains("STOP 1.0 >3"));
+        assertTrue(said(scene.hear(3, TestReplica.status(0, true, 0, 0, 0))).contains("STOP 1.0 >3"));
     }
 
     @Test
     void anEnvelopeIsForwardedToTheLeaderEarlyAndAgainAfterHalfATimeout() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.submit("operation");
         assertTrue(said(scene.waitUntil(100)).contains("Forward >0"));
         assertFalse(said(scene.waitUntil(562)).contains("Forward >0"));
         assertTrue(said(scene.waitUntil(563)).contains("Forward >0"));
         assertFalse(said(scene.waitUntil(601)).contains("Forward >0"));
-        Scene leader = Scene.of(0);
+        TestReplica leader = TestReplica.of(0);
         leader.submit("operation");
         assertFalse(said(leader.tickAt(501)).toString().contains("Forward"));
     }
@@ -68,7 +68,7 @@ class LeaderChangeTest {
     /** It asks for another leader, and the others may have no reason to. */
     @Test
     void whoVotesNoMoreForwardsAllTheSame() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.submit("operation");
         scene.waitUntil(1_001);
         assertTrue(said(scene.peersSuspect(1, 3)).contains("STOP 1.0"));
@@ -80,7 +80,7 @@ class LeaderChangeTest {
 
     @Test
     void nobodyIsSuspectedForWhatThereIsNothingLeftToDoFor() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.submit("spent operation");
         assertFalse(said(scene.waitUntil(1_001)).contains("Suspect"));
         scene.submit("operation");
@@ -89,7 +89,7 @@ class LeaderChangeTest {
 
     @Test
     void whatIsForwardedIsJudgedLikeAClientsOwn() {
-        Scene leader = Scene.of(0);
+        TestReplica leader = TestReplica.of(0);
         assertEquals(List.of(), said(leader.hear(2, new Message.Forward(ByteString.copyFromUtf8("refused")))));
         assertTrue(said(leader.hear(2, new Message.Forward(ByteString.copyFromUtf8("operation"))))
                 .contains("PROPOSE 0.1"));
@@ -97,14 +97,14 @@ class LeaderChangeTest {
 
     @Test
     void oneThatAsksIsNotFollowedAndTwoAre() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         assertEquals(List.of(), said(scene.hear(3, stop(3, 4))));
         assertEquals(List.of("STOP 3.0"), said(scene.hear(1, stop(1, 3))).subList(0, 1));
     }
 
     @Test
     void stopsThatAreNoneChangeNothing() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         Slot one = new Slot(0, 1, 0);
         scene.hear(3, stop(3, 1));
         assertEquals(List.of(), said(scene.hear(1, new Message.Stop(vote(1, SignedKind.WRITE, one, Digest.ZERO)))));
@@ -123,25 +123,25 @@ class LeaderChangeTest {
 
     @Test
     void aLeaderThatGivesUpIsFollowedAtOnce() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         assertEquals(List.of("STOP 1.0"), said(scene.hear(0, stop(0, 2))));
     }
 
     @Test
     void aQuorumThatAsksInstallsAndReportsToTheNewLeader() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(3, stop(3, 1));
         List<String> said = said(scene.hear(0, stop(0, 1)));
         assertEquals(List.of("STOP 1.0", "StopData >1"), said);
         assertTrue(scene.replica.toString().contains("regency 1 not started, stopped 1"));
         assertTrue(said(scene.hear(1, propose(1, 1, ONE))).isEmpty(), "nothing is voted on before it has started");
         scene.now = 500;
-        assertTrue(said(scene.hear(1, Scene.status(1, false, 1, 0, 0))).contains("StopData >1"), "says it again");
+        assertTrue(said(scene.hear(1, TestReplica.status(1, false, 1, 0, 0))).contains("StopData >1"), "says it again");
     }
 
     @Test
     void aRegencyThatDoesNotStartIsGivenUp() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(3, stop(3, 1));
         scene.hear(0, stop(0, 1));
         assertTrue(scene.replica.nextWakeMicros() <= 1_001);
@@ -150,8 +150,8 @@ class LeaderChangeTest {
         assertTrue(said(scene.peersSuspect(0, 3)).contains("STOP 2.0"));
     }
 
-    private static Scene newLeader() {
-        Scene scene = Scene.of(1);
+    private static TestReplica newLeader() {
+        TestReplica scene = TestReplica.of(1);
         scene.hear(3, stop(3, 1));
         scene.hear(2, stop(2, 1));
         return scene;
@@ -159,7 +159,7 @@ class LeaderChangeTest {
 
     @Test
     void theNewLeaderSyncsOnWhatOfAllButFItWasTold() {
-        Scene scene = newLeader();
+        TestReplica scene = newLeader();
         assertEquals(List.of(), said(scene.hear(2, new Message.StopData(stopData(2, 1, knowsNothing())))));
         assertEquals(List.of(), said(scene.hear(2, new Message.StopData(stopData(2, 1, knowsNothing())))));
         assertEquals(
@@ -184,7 +184,7 @@ class LeaderChangeTest {
 
     @Test
     void onlyTheNewLeaderCollects() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(3, stop(3, 1));
         scene.hear(0, stop(0, 1));
         for (int from : new int[] {0, 1, 3}) {
@@ -194,7 +194,7 @@ class LeaderChangeTest {
 
     @Test
     void whatASyncChoosesIsVotedOnUnderTheNewRegency() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(0, propose(0, 1, ONE));
         Certificate lock = certificate(SignedKind.WRITE, 0, 1, ONE);
         assertEquals(List.of("WRITE 1.1"), said(scene.hear(1, sync(1, locked(lock)))));
@@ -206,7 +206,7 @@ class LeaderChangeTest {
 
     @Test
     void theBatchOfAChoiceIsFetchedFromWhoSignedIt() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         Certificate lock = certificate(SignedKind.WRITE, new Slot(0, 0, 1), ONE.digest(), 0, 1, 3);
         assertEquals(
                 List.of("FetchBatch >0", "FetchBatch >1", "FetchBatch >3"), said(scene.hear(1, sync(1, locked(lock)))));
@@ -220,7 +220,7 @@ class LeaderChangeTest {
 
     @Test
     void aGapInTheChoiceIsTheEmptyBatch() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         Certificate second = certificate(SignedKind.WRITE, 0, 2, ONE);
         assertEquals(
                 List.of("WRITE 1.1", "FetchBatch >0", "FetchBatch >3"), said(scene.hear(1, sync(1, locked(second)))));
@@ -228,7 +228,7 @@ class LeaderChangeTest {
 
     @Test
     void aDecisionInASyncIsOne() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(0, propose(0, 1, ONE));
         List<Effect> effects = scene.hear(1, sync(1, locked(certificate(SignedKind.ACCEPT, 0, 1, ONE))));
         assertTrue(find(effects, Effect.Deliver.class).isPresent());
@@ -236,7 +236,7 @@ class LeaderChangeTest {
 
     @Test
     void whatAnExecutorProvesIsDecidedHereToo() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(0, propose(0, 1, ONE));
         StopDataBody body =
                 new StopDataBody(Optional.empty(), List.of(certificate(SignedKind.ACCEPT, 0, 1, ONE)), List.of());
@@ -245,8 +245,9 @@ class LeaderChangeTest {
 
     @Test
     void whoLearnsOfACheckpointInASyncIsBehind() {
-        Scene scene = Scene.of(2);
-        StopDataBody body = new StopDataBody(Optional.of(Scene.checkpoint(4, ONE.digest())), List.of(), List.of());
+        TestReplica scene = TestReplica.of(2);
+        StopDataBody body =
+                new StopDataBody(Optional.of(TestReplica.checkpoint(4, ONE.digest())), List.of(), List.of());
         assertTrue(find(scene.hear(1, sync(1, body)), Effect.Behind.class).isPresent());
     }
 
@@ -260,11 +261,13 @@ class LeaderChangeTest {
         refuses(sync(1, zero, one, one));
         refuses(sync(1, zero, one, three, three));
         refuses(sync(2, zero, one, three));
-        refuses(Scene.sync(new Slot(0, 1, 1), List.of(zero, one, three)));
-        refuses(Scene.sync(new Slot(1, 1, 0), List.of(zero, one, three)));
+        refuses(TestReplica.sync(new Slot(0, 1, 1), List.of(zero, one, three)));
+        refuses(TestReplica.sync(new Slot(1, 1, 0), List.of(zero, one, three)));
         Message.Sync signed = sync(1, zero, one, three);
         refuses(new Message.Sync(
-                Scene.vote(3, SignedKind.SYNC, signed.slot(), signed.vote().digest()), signed.proofs()));
+                TestReplica.vote(
+                        3, SignedKind.SYNC, signed.slot(), signed.vote().digest()),
+                signed.proofs()));
         refuses(new Message.Sync(signed.vote(), List.of(zero, three, one)));
         SignedStopData stolen = new SignedStopData(
                 new Vote(
@@ -275,20 +278,20 @@ class LeaderChangeTest {
                         zero.vote().signature()),
                 one.body());
         refuses(sync(1, zero, stolen, three));
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(1, sync(1, zero, one, three));
         assertTrue(scene.replica.toString().contains("regency 1, stopped 0"), scene.replica.toString());
     }
 
     private static void refuses(Message.Sync sync) {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         assertEquals(List.of(), said(scene.hear(1, sync)));
         assertTrue(scene.replica.toString().contains("regency 0,"), scene.replica.toString());
     }
 
     @Test
     void aSyncOfARegencyBelowItsPromiseIsOfNoInterest() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(3, stop(3, 2));
         scene.hear(1, stop(1, 2));
         scene.hear(1, sync(1, knowsNothing()));
@@ -303,7 +306,7 @@ class LeaderChangeTest {
     /** Nobody else may have what it voted on, and it waits for its end. */
     @Test
     void aNewLeaderProposesWhereItHasVotedThoughNothingWaits() {
-        Scene leader = Scene.of(1);
+        TestReplica leader = TestReplica.of(1);
         leader.hear(0, propose(0, 2, ONE));
         leader.hear(3, stop(3, 1));
         leader.hear(0, stop(0, 1));
@@ -316,30 +319,30 @@ class LeaderChangeTest {
 
     @Test
     void laggardsAreGivenTheSync() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(1, sync(1, knowsNothing()));
         scene.now = 500;
-        assertTrue(said(scene.hear(3, Scene.status(0, true, 0, 0, 0))).contains("Sync >3"));
-        assertTrue(said(scene.hear(0, Scene.status(1, false, 1, 0, 0))).contains("Sync >0"));
-        assertFalse(said(scene.hear(1, Scene.status(1, true, 1, 0, 0))).contains("Sync >1"));
+        assertTrue(said(scene.hear(3, TestReplica.status(0, true, 0, 0, 0))).contains("Sync >3"));
+        assertTrue(said(scene.hear(0, TestReplica.status(1, false, 1, 0, 0))).contains("Sync >0"));
+        assertFalse(said(scene.hear(1, TestReplica.status(1, true, 1, 0, 0))).contains("Sync >1"));
     }
 
     @Test
     void anInvalidProposalCostsTheLeaderItsRegencyAndAForgedOneConvictsIt() {
-        Scene scene = Scene.of(2);
-        List<Effect> invalid = scene.hear(0, propose(0, 1, Scene.batch("invalid")));
+        TestReplica scene = TestReplica.of(2);
+        List<Effect> invalid = scene.hear(0, propose(0, 1, TestReplica.batch("invalid")));
         assertEquals(List.of("STOP 1.0"), said(invalid));
         assertTrue(find(invalid, Effect.Report.class).isEmpty());
-        Scene other = Scene.of(2);
-        List<Effect> forged = other.hear(0, propose(0, 1, Scene.batch("x", "forged")));
+        TestReplica other = TestReplica.of(2);
+        List<Effect> forged = other.hear(0, propose(0, 1, TestReplica.batch("x", "forged")));
         Evidence evidence = find(forged, Effect.Report.class).orElseThrow().evidence();
-        assertTrue(evidence.isSigned(Scene.MEMBERSHIP));
+        assertTrue(evidence.isSigned(TestReplica.MEMBERSHIP));
         assertEquals(1, ((Evidence.ForgedEnvelope) evidence).index());
     }
 
     @Test
     void whoHasSeenALockShowsIt() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.hear(0, propose(0, 1, ONE));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
         scene.hearAndWait(3, cast(3, SignedKind.WRITE, 0, 1, ONE));
@@ -350,13 +353,13 @@ class LeaderChangeTest {
         assertEquals(
                 List.of(SignedKind.WRITE, SignedKind.ACCEPT),
                 shown.undecided().stream().map(Certificate::kind).toList());
-        assertTrue(shown.provesPast(Scene.MEMBERSHIP, Scene.SETTINGS, known -> false)
-                && shown.provesBeyond(0, Scene.MEMBERSHIP));
+        assertTrue(shown.provesPast(TestReplica.MEMBERSHIP, TestReplica.SETTINGS, known -> false)
+                && shown.provesBeyond(0, TestReplica.MEMBERSHIP));
     }
 
     @Test
     void whoHasExecutedProvesTheLastWindow() {
-        Scene scene = Scene.of(2);
+        TestReplica scene = TestReplica.of(2);
         scene.goesTo(3, ONE.digest());
         scene.hear(3, stop(3, 1));
         StopDataBody shown = shown(scene.hear(0, stop(0, 1)));

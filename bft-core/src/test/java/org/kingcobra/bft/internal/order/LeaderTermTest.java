@@ -3,12 +3,12 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.batch;
-import static org.kingcobra.bft.internal.order.Scene.said;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.batch;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -24,29 +24,31 @@ import org.kingcobra.bft.model.Digest;
 class LeaderTermTest {
     private static final long TERM = 3_000;
     private static final OrderSettings SETTINGS =
-            Scene.SETTINGS.withWindow(2, 64).withTermMicros(TERM);
+            TestReplica.SETTINGS.withWindow(2, 64).withTermMicros(TERM);
     private static final Roster GENESIS = Roster.genesis(4);
     private static final Roster REJOINED = GENESIS.replaced(0, TWO.digest(), 3);
 
-    private static Scene replica(int me) {
-        return new Scene(me, Incarnation.first(4), SETTINGS);
+    private static TestReplica replica(int me) {
+        return new TestReplica(me, Incarnation.first(4), SETTINGS);
     }
 
-    private static List<Effect> executeNext(Scene scene) {
+    private static List<Effect> executeNext(TestReplica scene) {
         long sequence = scene.replica.executed() + 1;
         return execute(scene, batch("of " + sequence));
     }
 
-    private static List<Effect> execute(Scene scene, Batch batch) {
+    private static List<Effect> execute(TestReplica scene, Batch batch) {
         long sequence = scene.replica.executed() + 1;
         Slot slot = scene.replica.regency().at(sequence);
-        scene.hear(0, new Message.Decided(Scene.certificate(SignedKind.ACCEPT, slot, batch.digest(), 0, 1, 2), batch));
+        scene.hear(
+                0,
+                new Message.Decided(TestReplica.certificate(SignedKind.ACCEPT, slot, batch.digest(), 0, 1, 2), batch));
         return scene.executes(sequence);
     }
 
     private static Message.Sync sync(Slot slot, StopDataBody body) {
         ByteString bytes = MessageCodec.encode(body);
-        return Scene.sync(
+        return TestReplica.sync(
                 slot,
                 IntStream.range(0, 3)
                         .mapToObj(from ->
@@ -54,12 +56,12 @@ class LeaderTermTest {
                         .toList());
     }
 
-    private static void start(Scene scene, long membership, long regency) {
-        scene.hear(0, sync(new Slot(membership, regency, 0), Scene.knowsNothing()));
+    private static void start(TestReplica scene, long membership, long regency) {
+        scene.hear(0, sync(new Slot(membership, regency, 0), TestReplica.knowsNothing()));
     }
 
     /** Executes a change at sequence 1, and the last batch of the old membership. */
-    private static List<Effect> changeTo(Scene scene, Roster next) {
+    private static List<Effect> changeTo(TestReplica scene, Roster next) {
         scene.decides(1, ONE);
         scene.happens(new Event.Executed(1, Optional.of(next), List.of()));
         return execute(scene, Batch.EMPTY);
@@ -71,7 +73,7 @@ class LeaderTermTest {
 
     @Test
     void aLeaderHandsOverOnceItsOpenSequencesAreExecuted() {
-        Scene leader = replica(0);
+        TestReplica leader = replica(0);
         executeNext(leader);
         leader.now += TERM;
         assertEquals(List.of("PROPOSE 0.2", "WRITE 0.2"), said(leader.submit("a")));
@@ -83,7 +85,7 @@ class LeaderTermTest {
 
     @Test
     void aLeaderServesItsWholeTerm() {
-        Scene leader = replica(0);
+        TestReplica leader = replica(0);
         executeNext(leader);
         leader.now += TERM - 1;
         assertEquals(List.of(), said(executeNext(leader)));
@@ -91,7 +93,7 @@ class LeaderTermTest {
 
     @Test
     void aTermLastsAtLeastTheLeaderTimeout() {
-        Scene leader = new Scene(0, Incarnation.first(4), SETTINGS.withTermMicros(10));
+        TestReplica leader = new TestReplica(0, Incarnation.first(4), SETTINGS.withTermMicros(10));
         executeNext(leader);
         leader.now += 999;
         assertEquals(List.of(), said(executeNext(leader)));
@@ -102,7 +104,7 @@ class LeaderTermTest {
     @Test
     void anIdleGroupStaysQuietAndItsLeaderServesTheNextRequest() {
         for (int me : List.of(0, 2)) {
-            Scene scene = replica(me);
+            TestReplica scene = replica(me);
             executeNext(scene);
             assertEquals(
                     List.of("Status"),
@@ -115,7 +117,7 @@ class LeaderTermTest {
 
     @Test
     void aFollowerEndsTheTermOfALeaderThatGoesOn() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         follower.now = 100;
         start(follower, 0, 1);
         follower.now = 100 + TERM;
@@ -129,34 +131,34 @@ class LeaderTermTest {
 
     @Test
     void aFollowerEndsTheTermOfALeaderThatStallsAndKeepsItsTimeout() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         executeNext(follower);
         follower.now = TERM;
         follower.submit("a");
         assertFalse(suspects(follower.waitUntil(TERM + 500)));
         assertTrue(suspects(follower.waitUntil(TERM + 501)));
         follower.peersSuspect(1, 2);
-        follower.hear(1, Scene.stop(1, 1));
-        follower.hear(2, Scene.stop(2, 1));
+        follower.hear(1, TestReplica.stop(1, 1));
+        follower.hear(2, TestReplica.stop(2, 1));
         assertEquals(List.of(1L, 0L), counts(follower));
         assertFalse(suspects(follower.waitUntil(TERM + 1_500)));
         assertTrue(suspects(follower.waitUntil(TERM + 1_501)), "the next leader has one timeout, and not two");
     }
 
-    private static List<Long> counts(Scene scene) {
+    private static List<Long> counts(TestReplica scene) {
         return List.of(scene.replica.completedTerms(), scene.replica.replacedLeaders());
     }
 
     @Test
     void aFailedLeaderCountsAsReplacedAndItsLaterTurnsDoNotCount() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         executeNext(follower);
         follower.happens(new Event.Unlinked(0));
         follower.tickAt(2);
         start(follower, 0, 1);
         assertEquals(List.of(0L, 1L), counts(follower));
-        follower.hear(1, Scene.stop(1, 4));
-        follower.hear(2, Scene.stop(2, 4));
+        follower.hear(1, TestReplica.stop(1, 4));
+        follower.hear(2, TestReplica.stop(2, 4));
         assertTrue(suspects(follower.tickAt(3)), "at once, since its link is closed");
         start(follower, 0, 5);
         assertEquals(List.of(1L, 1L), counts(follower));
@@ -164,7 +166,7 @@ class LeaderTermTest {
 
     @Test
     void aRejoinKeepsTheLeaderAndTheClockOfItsTerm() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         start(follower, 0, 5);
         follower.now += TERM - 10;
         List<Effect> effects = changeTo(follower, REJOINED);
@@ -183,10 +185,10 @@ class LeaderTermTest {
     /** Otherwise a leader could renew its term at one follower after the other. */
     @Test
     void aLeaderGetsNoNewTermByAStopToOneFollowerAndARejoin() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         start(follower, 0, 5);
         follower.now += TERM - 10;
-        follower.hear(1, Scene.stop(1, 6));
+        follower.hear(1, TestReplica.stop(1, 6));
         changeTo(follower, REJOINED);
         start(follower, 1, 5);
         follower.now += 10;
@@ -197,7 +199,7 @@ class LeaderTermTest {
 
     @Test
     void theFirstVoterCannotUseTheRegencyThatIsPassedOver() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         start(follower, 0, 2);
         changeTo(follower, REJOINED);
         Message propose = new Message.Propose(vote(0, SignedKind.PROPOSE, new Slot(1, 0, 3), TWO.digest()), TWO);
@@ -208,7 +210,7 @@ class LeaderTermTest {
 
     @Test
     void aReplicaThatCarriesARegencyAloneVotesAgainAfterOneTimeout() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         start(follower, 0, 2);
         changeTo(follower, REJOINED);
         follower.hear(0, new Message.Propose(vote(0, SignedKind.PROPOSE, new Slot(1, 0, 3), TWO.digest()), TWO));
@@ -221,7 +223,7 @@ class LeaderTermTest {
 
     @Test
     void aReplicaWithoutACarriedRegencyFollowsTheHighestThatACorrectOneWants() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         assertEquals(List.of(), said(follower.hear(0, new Message.Suspect(0, Long.MAX_VALUE))));
         assertEquals(List.of("Suspect", "STOP 6.0"), said(follower.hear(1, new Message.Suspect(0, 5))));
     }
@@ -248,9 +250,9 @@ class LeaderTermTest {
 
     @Test
     void aFollowerVerifiesNoCertificateOfASyncThatItHasDecidedItself() {
-        Scene follower = replica(3);
+        TestReplica follower = replica(3);
         execute(follower, ONE);
-        Certificate other = Scene.certificate(SignedKind.ACCEPT, 0, 1, ONE);
+        Certificate other = TestReplica.certificate(SignedKind.ACCEPT, 0, 1, ONE);
         int before = follower.signatureChecks;
         follower.hear(1, sync(new Slot(0, 1, 0), new StopDataBody(Optional.empty(), List.of(other), List.of())));
         assertEquals(1, follower.replica.regency().regency());
@@ -260,16 +262,16 @@ class LeaderTermTest {
     /** A lagging follower would refuse a SYNC with that STOPDATA. */
     @Test
     void aLeaderRefusesInvalidSignaturesUnderADecisionThatItKnows() {
-        Scene leader = replica(1);
+        TestReplica leader = replica(1);
         execute(leader, ONE);
-        leader.hear(0, Scene.stop(0, 1));
-        leader.hear(2, Scene.stop(2, 1));
-        Certificate valid = Scene.certificate(SignedKind.ACCEPT, 0, 1, ONE);
+        leader.hear(0, TestReplica.stop(0, 1));
+        leader.hear(2, TestReplica.stop(2, 1));
+        Certificate valid = TestReplica.certificate(SignedKind.ACCEPT, 0, 1, ONE);
         TreeMap<Integer, ByteString> signatures = new TreeMap<>(valid.signatures());
         signatures.put(3, signatures.get(0));
         Certificate invalid = new Certificate(valid.kind(), valid.slot(), valid.digest(), signatures);
         StopDataBody body = new StopDataBody(Optional.empty(), List.of(invalid), List.of());
-        leader.hear(3, new Message.StopData(Scene.stopData(3, 1, body)));
+        leader.hear(3, new Message.StopData(TestReplica.stopData(3, 1, body)));
         assertEquals(Optional.of(Refusal.INVALID_PROOF), leader.replica.refusal());
     }
 }

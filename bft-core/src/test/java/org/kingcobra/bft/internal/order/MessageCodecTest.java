@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
@@ -23,22 +23,22 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 
 class MessageCodecTest {
-    private static final Certificate DECISION = Scene.certificate(SignedKind.ACCEPT, 1, 2, ONE);
+    private static final Certificate DECISION = TestReplica.certificate(SignedKind.ACCEPT, 1, 2, ONE);
     private static final StopDataBody BODY = new StopDataBody(
-            Optional.of(Scene.checkpoint(4, ONE.digest())),
-            List.of(Scene.certificate(SignedKind.ACCEPT, 0, 5, ONE)),
-            List.of(Scene.certificate(SignedKind.WRITE, 0, 6, ONE)));
+            Optional.of(TestReplica.checkpoint(4, ONE.digest())),
+            List.of(TestReplica.certificate(SignedKind.ACCEPT, 0, 5, ONE)),
+            List.of(TestReplica.certificate(SignedKind.WRITE, 0, 6, ONE)));
 
     static Stream<Message> messages() {
-        SignedStopData data = Scene.stopData(2, 3, BODY);
+        SignedStopData data = TestReplica.stopData(2, 3, BODY);
         return Stream.of(
-                Scene.propose(1, 2, ONE),
-                Scene.propose(1, 2, ONE).inlineUpTo(0),
-                Scene.cast(3, SignedKind.WRITE, 1, 2, ONE),
-                Scene.stop(2, 5),
+                TestReplica.propose(1, 2, ONE),
+                TestReplica.propose(1, 2, ONE).inlineUpTo(0),
+                TestReplica.cast(3, SignedKind.WRITE, 1, 2, ONE),
+                TestReplica.stop(2, 5),
                 new Message.StopData(data),
-                Scene.sync(new Slot(0, 3, 0), List.of(data, Scene.stopData(1, 3, BODY))),
-                new Message.Checkpoint(Scene.vote(1, SignedKind.CHECKPOINT, new Slot(0, 0, 4), ONE.digest())),
+                TestReplica.sync(new Slot(0, 3, 0), List.of(data, TestReplica.stopData(1, 3, BODY))),
+                new Message.Checkpoint(TestReplica.vote(1, SignedKind.CHECKPOINT, new Slot(0, 0, 4), ONE.digest())),
                 new Message.Status(1, 2, true, 3, 4, 5, 6),
                 new Message.Ping(7),
                 new Message.Pong(),
@@ -47,15 +47,16 @@ class MessageCodecTest {
                 new Message.FetchBatch(7, ONE.digest()),
                 new Message.FoundBatch(7, ONE),
                 new Message.Decided(DECISION, ONE),
-                new Message.StableCheckpoint(Scene.checkpoint(4, ONE.digest())));
+                new Message.StableCheckpoint(TestReplica.checkpoint(4, ONE.digest())));
     }
 
     static Stream<LogRecord> records() {
         return Stream.of(
-                new LogRecord.Wrote(Scene.vote(1, SignedKind.WRITE, 0, 1, ONE), ONE),
+                new LogRecord.Wrote(TestReplica.vote(1, SignedKind.WRITE, 0, 1, ONE), ONE),
                 new LogRecord.Accepted(
-                        Scene.vote(1, SignedKind.ACCEPT, 0, 1, ONE), Scene.certificate(SignedKind.WRITE, 0, 1, ONE)),
-                new LogRecord.Stopped(Scene.stop(1, 2).vote()),
+                        TestReplica.vote(1, SignedKind.ACCEPT, 0, 1, ONE),
+                        TestReplica.certificate(SignedKind.WRITE, 0, 1, ONE)),
+                new LogRecord.Stopped(TestReplica.stop(1, 2).vote()),
                 new LogRecord.Led(new Slot(0, 1, 0)),
                 new LogRecord.Decided(DECISION, ONE),
                 new LogRecord.Decided(DECISION, Optional.empty()));
@@ -90,7 +91,7 @@ class MessageCodecTest {
 
     @Test
     void versionTwoKeepsADigestThatIsNotTheBatchs() {
-        Message mismatch = new Message.Propose(Scene.propose(1, 2, ONE).vote(), Scene.TWO);
+        Message mismatch = new Message.Propose(TestReplica.propose(1, 2, ONE).vote(), TestReplica.TWO);
 
         assertEquals(Optional.of(mismatch), MessageCodec.decode(MessageCodec.encode(mismatch, FormatVersion.V2)));
     }
@@ -119,8 +120,8 @@ class MessageCodecTest {
     void whatAReplicaProvesAboutItselfComesBackAsItWas() {
         assertEquals(Optional.of(BODY), MessageCodec.decodeStopData(MessageCodec.encode(BODY)));
         assertEquals(
-                Optional.of(Scene.knowsNothing()),
-                MessageCodec.decodeStopData(MessageCodec.encode(Scene.knowsNothing())));
+                Optional.of(TestReplica.knowsNothing()),
+                MessageCodec.decodeStopData(MessageCodec.encode(TestReplica.knowsNothing())));
     }
 
     @Test
@@ -144,7 +145,7 @@ class MessageCodecTest {
 
     @Test
     void aVoteOfNoKindOrAtNoPlaceIsNothing() {
-        VoteProto good = WireParts.encode(Scene.vote(1, SignedKind.WRITE, 1, 2, ONE));
+        VoteProto good = WireParts.encode(TestReplica.vote(1, SignedKind.WRITE, 1, 2, ONE));
         SlotProto slot = good.getSlot();
         assertTrue(reads(good));
         assertFalse(reads(good.toBuilder().setKind(0).build()));
@@ -187,30 +188,31 @@ class MessageCodecTest {
     @Test
     void onlyAQuorumOfTheMembershipAndOfTheKindProvesAnything() {
         Slot slot = new Slot(0, 1, 2);
-        assertTrue(DECISION.isValid(Scene.MEMBERSHIP, SignedKind.ACCEPT));
-        assertFalse(DECISION.isValid(Scene.MEMBERSHIP, SignedKind.WRITE));
-        assertFalse(DECISION.isValid(Scene.MEMBERSHIP.numbered(1), SignedKind.ACCEPT));
-        assertFalse(Scene.certificate(SignedKind.ACCEPT, slot, ONE.digest(), 0, 1)
-                .isValid(Scene.MEMBERSHIP, SignedKind.ACCEPT));
+        assertTrue(DECISION.isValid(TestReplica.MEMBERSHIP, SignedKind.ACCEPT));
+        assertFalse(DECISION.isValid(TestReplica.MEMBERSHIP, SignedKind.WRITE));
+        assertFalse(DECISION.isValid(TestReplica.MEMBERSHIP.numbered(1), SignedKind.ACCEPT));
+        assertFalse(TestReplica.certificate(SignedKind.ACCEPT, slot, ONE.digest(), 0, 1)
+                .isValid(TestReplica.MEMBERSHIP, SignedKind.ACCEPT));
         TreeMap<Integer, ByteString> swapped = new TreeMap<>(DECISION.signatures());
         swapped.put(1, swapped.remove(0));
         assertFalse(new Certificate(SignedKind.ACCEPT, slot, ONE.digest(), swapped)
-                .isValid(Scene.MEMBERSHIP, SignedKind.ACCEPT));
+                .isValid(TestReplica.MEMBERSHIP, SignedKind.ACCEPT));
         TreeMap<Integer, ByteString> stranger = new TreeMap<>(DECISION.signatures());
         stranger.put(4, stranger.get(0));
         stranger.put(-1, stranger.get(0));
         assertFalse(new Certificate(SignedKind.ACCEPT, slot, ONE.digest(), stranger)
-                .isValid(Scene.MEMBERSHIP, SignedKind.ACCEPT));
+                .isValid(TestReplica.MEMBERSHIP, SignedKind.ACCEPT));
     }
 
     @Test
     void aBatchIsWhatItsBytesAre() {
         assertEquals(ONE, Batch.of(ONE.envelopes()));
         assertEquals(ONE.hashCode(), Batch.of(ONE.envelopes()).hashCode());
-        assertFalse(ONE.equals(Scene.TWO));
+        assertFalse(ONE.equals(TestReplica.TWO));
         assertFalse(ONE.equals((Object) "one"));
-        assertFalse(
-                Scene.batch("ab", "c").digest().equals(Scene.batch("a", "bc").digest()));
+        assertFalse(TestReplica.batch("ab", "c")
+                .digest()
+                .equals(TestReplica.batch("a", "bc").digest()));
         assertEquals("batch " + ONE.digest() + " of 1", ONE.toString());
         assertEquals(Digest.hasher().add(0).digest(), Batch.EMPTY.digest());
     }

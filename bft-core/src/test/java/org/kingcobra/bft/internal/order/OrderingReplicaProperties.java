@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.Identity;
 /** One replica, replica 1 of 4, told by hand what the others say. */
 class OrderingReplicaProperties {
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     private static final Membership MEMBERSHIP =
             new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());

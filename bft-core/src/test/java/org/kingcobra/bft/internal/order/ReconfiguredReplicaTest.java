@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.Configuration.SeatHolder;
+import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
@@ -24,27 +24,27 @@ class ReconfiguredReplicaTest {
     private static final long ID = Membership.idAfter(0, 1);
     private static final Identity NEW = Identities.wellKnown("newcomer");
 
-    private static Scene reconfigured(boolean votes) {
-        Scene scene = new Scene(1, Incarnation.first(4), Scene.SETTINGS);
-        ConfigurationChain chain = Scene.MEMBERSHIP.chain();
+    private static TestReplica reconfigured(boolean votes) {
+        TestReplica scene = new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS);
+        ConfigurationChain chain = TestReplica.MEMBERSHIP.chain();
         scene.replica.learn(chain.trusting(List.of(
-                ChainLink.unsigned(chain.newest().with(4, new SeatHolder(NEW.id(), "", votes))))));
-        scene.decides(1, Scene.ONE);
+                ChainLink.unsigned(chain.newest().with(4, new Member(NEW.id(), "", votes))))));
+        scene.decides(1, TestReplica.ONE);
         scene.happens(new Event.Executed(
                 1, Optional.of(new Roster(ID, 3, Collections.nCopies(5, Digest.ZERO), 3, List.of())), List.of()));
         scene.goesTo(2, Digest.ZERO);
         return scene;
     }
 
-    private static boolean delivers(Scene scene, long membership, int... signers) {
+    private static boolean delivers(TestReplica scene, long membership, int... signers) {
         Certificate decision =
-                Scene.certificate(SignedKind.ACCEPT, new Slot(membership, 0, 3), Batch.EMPTY.digest(), signers);
-        return Scene.count(scene.hear(0, new Message.Decided(decision, Batch.EMPTY)), Effect.Deliver.class) > 0;
+                TestReplica.certificate(SignedKind.ACCEPT, new Slot(membership, 0, 3), Batch.EMPTY.digest(), signers);
+        return TestReplica.count(scene.hear(0, new Message.Decided(decision, Batch.EMPTY)), Effect.Deliver.class) > 0;
     }
 
     @Test
     void onlyTheQuorumOfItsOwnConfigurationDecidesASequence() {
-        Scene scene = reconfigured(true);
+        TestReplica scene = reconfigured(true);
         assertFalse(delivers(scene, 0, 0, 1, 2, 3), "a retired configuration");
         assertFalse(delivers(scene, Membership.idAfter(ID, 2), 0, 1, 2, 3), "an unknown configuration");
         assertFalse(delivers(scene, ID, 0, 2, 3), "the old quorum");
@@ -53,19 +53,19 @@ class ReconfiguredReplicaTest {
 
     @Test
     void theVoteOfALearnerIsNotCountedUnverified() {
-        Scene scene = reconfigured(false);
+        TestReplica scene = reconfigured(false);
         scene.hear(
                 4,
-                new Message.VoteMessage(
-                        Scene.MEMBERSHIP.sign(4, NEW, SignedKind.ACCEPT, new Slot(ID, 0, 3), Batch.EMPTY.digest())));
+                new Message.VoteMessage(TestReplica.MEMBERSHIP.sign(
+                        4, NEW, SignedKind.ACCEPT, new Slot(ID, 0, 3), Batch.EMPTY.digest())));
         assertEquals(Optional.of(Refusal.INVALID_SIGNATURE), scene.replica.refusal());
     }
 
-    private static Scene follower() {
-        return new Scene(1, Incarnation.first(4), Scene.SETTINGS);
+    private static TestReplica follower() {
+        return new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS);
     }
 
-    private static void learn(Scene scene, UnaryOperator<Configuration> change) {
+    private static void learn(TestReplica scene, UnaryOperator<Configuration> change) {
         ConfigurationChain chain = scene.replica.membership().chain();
         scene.replica.learn(chain.trusting(List.of(ChainLink.unsigned(change.apply(chain.newest())))));
     }
@@ -74,34 +74,34 @@ class ReconfiguredReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aSeatThatIsBeingRemovedSuspectsUnlessItsLinkHasAnotherKey(boolean wasReplaced) {
-        Scene scene = follower();
+        TestReplica scene = follower();
         if (wasReplaced) {
-            learn(scene, now -> now.with(3, new SeatHolder(NEW.id(), "", true)));
+            learn(scene, now -> now.with(3, new Member(NEW.id(), "", true)));
         }
         learn(scene, now -> now.without(3));
         scene.hear(2, new Message.Suspect(0, 0));
         assertEquals(
                 !wasReplaced,
-                Scene.said(scene.hear(3, new Message.Suspect(0, 0))).contains("STOP 1.0"));
+                TestReplica.said(scene.hear(3, new Message.Suspect(0, 0))).contains("STOP 1.0"));
     }
 
     /** Seat 2 is the one faulty voter of configuration 1, and signs with a wrong key. */
     @Test
     void anEarlyVoteOfAReplacedKeyDoesNotCountForItsSuccessor() {
-        Scene scene = follower();
+        TestReplica scene = follower();
         Slot slot = new Slot(ID, 0, 3);
         Digest empty = Batch.EMPTY.digest();
-        scene.hear(3, new Message.VoteMessage(Scene.vote(3, SignedKind.WRITE, slot, empty)));
-        learn(scene, now -> now.with(3, new SeatHolder(NEW.id(), "", true)));
-        scene.decides(1, Scene.ONE);
+        scene.hear(3, new Message.VoteMessage(TestReplica.vote(3, SignedKind.WRITE, slot, empty)));
+        learn(scene, now -> now.with(3, new Member(NEW.id(), "", true)));
+        scene.decides(1, TestReplica.ONE);
         scene.happens(new Event.Executed(
                 1, Optional.of(new Roster(ID, 3, Collections.nCopies(4, Digest.ZERO), 3, List.of())), List.of()));
         scene.goesTo(2, Digest.ZERO);
-        scene.hear(0, new Message.Propose(Scene.vote(0, SignedKind.PROPOSE, slot, empty), Batch.EMPTY));
-        scene.hear(0, new Message.VoteMessage(Scene.vote(0, SignedKind.WRITE, slot, empty)));
-        Vote invalid = Scene.MEMBERSHIP.sign(2, NEW, SignedKind.WRITE, slot, empty);
-        assertEquals(List.of(), Scene.said(scene.hear(2, new Message.VoteMessage(invalid))));
-        Vote valid = Scene.MEMBERSHIP.sign(3, NEW, SignedKind.WRITE, slot, empty);
-        assertEquals(List.of("ACCEPT 0.3"), Scene.said(scene.hear(3, new Message.VoteMessage(valid))));
+        scene.hear(0, new Message.Propose(TestReplica.vote(0, SignedKind.PROPOSE, slot, empty), Batch.EMPTY));
+        scene.hear(0, new Message.VoteMessage(TestReplica.vote(0, SignedKind.WRITE, slot, empty)));
+        Vote invalid = TestReplica.MEMBERSHIP.sign(2, NEW, SignedKind.WRITE, slot, empty);
+        assertEquals(List.of(), TestReplica.said(scene.hear(2, new Message.VoteMessage(invalid))));
+        Vote valid = TestReplica.MEMBERSHIP.sign(3, NEW, SignedKind.WRITE, slot, empty);
+        assertEquals(List.of("ACCEPT 0.3"), TestReplica.said(scene.hear(3, new Message.VoteMessage(valid))));
     }
 }

@@ -1,13 +1,13 @@
 package org.kingcobra.bft.internal.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.propose;
-import static org.kingcobra.bft.internal.order.Scene.vote;
 import static org.kingcobra.bft.internal.order.SignedKind.ACCEPT;
 import static org.kingcobra.bft.internal.order.SignedKind.PROPOSE;
 import static org.kingcobra.bft.internal.order.SignedKind.WRITE;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.propose;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -36,13 +36,13 @@ class RefusalTest {
                         new Message.VoteMessage(new Vote(WRITE, write.slot(), TWO.digest(), 3, write.signature()))),
                 Arguments.of(
                         Refusal.INVALID_PROOF,
-                        new Message.Decided(Scene.certificate(ACCEPT, write.slot(), ONE.digest(), 0, 2), ONE)));
+                        new Message.Decided(TestReplica.certificate(ACCEPT, write.slot(), ONE.digest(), 0, 2), ONE)));
     }
 
     @ParameterizedTest
     @MethodSource("refused")
     void aRefusedMessageLeavesItsReasonAndAUsedOneLeavesNone(Refusal reason, Message message) {
-        Scene follower = Scene.of(1);
+        TestReplica follower = TestReplica.of(1);
         assertEquals(List.of(), follower.hear(2, message));
         assertEquals(Optional.of(reason), follower.replica.refusal());
         follower.hear(0, propose(0, 1, ONE));

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.SETTINGS;
-import static org.kingcobra.bft.internal.order.Scene.certificate;
-import static org.kingcobra.bft.internal.order.Scene.vote;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.SETTINGS;
+import static org.kingcobra.bft.internal.order.TestReplica.certificate;
+import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -35,11 +35,11 @@ class RegenciesTest {
     void regenciesAreAskedForByTheHighestOfSoMany() {
         Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
         assertEquals(0, regencies.askedForBy(1));
-        regencies.addStop(Scene.stop(1, 3).vote());
-        regencies.addStop(Scene.stop(1, 2).vote());
+        regencies.addStop(TestReplica.stop(1, 3).vote());
+        regencies.addStop(TestReplica.stop(1, 2).vote());
         assertEquals(3, regencies.askedForBy(1));
         assertEquals(0, regencies.askedForBy(2));
-        regencies.addStop(Scene.stop(2, 5).vote());
+        regencies.addStop(TestReplica.stop(2, 5).vote());
         assertEquals(5, regencies.askedForBy(1));
         assertEquals(3, regencies.askedForBy(2));
         assertEquals(0, regencies.stopped());
@@ -48,20 +48,20 @@ class RegenciesTest {
     @Test
     void regenciesOnlyAscend() {
         Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
-        regencies.stop(Scene.stop(0, 2).vote());
-        isABug(() -> regencies.stop(Scene.stop(0, 2).vote()));
+        regencies.stop(TestReplica.stop(0, 2).vote());
+        isABug(() -> regencies.stop(TestReplica.stop(0, 2).vote()));
         assertFalse(regencies.isActive());
         isABug(() -> regencies.install(0));
         regencies.install(2);
         assertFalse(regencies.isActive());
         assertFalse(regencies.isSynced());
         assertEquals(2, regencies.leader());
-        SyncChoice choice = SyncChoice.of(List.of(Scene.knowsNothing()));
+        SyncChoice choice = SyncChoice.of(List.of(TestReplica.knowsNothing()));
         Slot one = new Slot(0, 1, 0);
-        isABug(() -> regencies.start(Scene.sync(one, List.of()), choice));
-        regencies.start(Scene.sync(new Slot(0, 2, 0), List.of()), choice);
+        isABug(() -> regencies.start(TestReplica.sync(one, List.of()), choice));
+        regencies.start(TestReplica.sync(new Slot(0, 2, 0), List.of()), choice);
         assertTrue(regencies.isActive());
-        isABug(() -> regencies.start(Scene.sync(new Slot(0, 2, 0), List.of()), choice));
+        isABug(() -> regencies.start(TestReplica.sync(new Slot(0, 2, 0), List.of()), choice));
         isABug(() -> regencies.install(2));
     }
 
@@ -78,9 +78,10 @@ class RegenciesTest {
     void theFirstStopDataOfEachCountsUntilTheNextRegency() {
         Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
         regencies.install(1);
-        SignedStopData first = Scene.stopData(2, 1, Scene.knowsNothing());
+        SignedStopData first = TestReplica.stopData(2, 1, TestReplica.knowsNothing());
         regencies.addStopData(first, 3);
-        regencies.addStopData(Scene.stopData(2, 1, new StopDataBody(Optional.empty(), List.of(), List.of(LOCK))), 2);
+        regencies.addStopData(
+                TestReplica.stopData(2, 1, new StopDataBody(Optional.empty(), List.of(), List.of(LOCK))), 2);
         assertEquals(3, regencies.executedByOthers());
         assertEquals(List.of(first), regencies.stopData());
         regencies.install(2);
@@ -94,8 +95,8 @@ class RegenciesTest {
         PastVotes past = new PastVotes();
         past.wrote(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 3, 1, ONE), ONE));
         past.accepted(new LogRecord.Accepted(vote(1, SignedKind.ACCEPT, 2, 1, ONE), LOCK));
-        past.stopped(new LogRecord.Stopped(Scene.stop(1, 5).vote()));
-        past.stopped(new LogRecord.Stopped(Scene.stop(1, 4).vote()));
+        past.stopped(new LogRecord.Stopped(TestReplica.stop(1, 5).vote()));
+        past.stopped(new LogRecord.Stopped(TestReplica.stop(1, 4).vote()));
         past.led(new LogRecord.Led(new Slot(0, 1, 0)));
         assertEquals(3, past.regency(0));
         assertEquals(0, past.regency(1));
@@ -184,7 +185,7 @@ class RegenciesTest {
 
     @Test
     void signedStopDataIsOfItsBytesAndRegency() {
-        SignedStopData data = Scene.stopData(2, 3, Scene.knowsNothing());
+        SignedStopData data = TestReplica.stopData(2, 3, TestReplica.knowsNothing());
         assertTrue(data.isSigned(MEMBERSHIP, new Slot(0, 3, 0)));
         assertFalse(data.isSigned(MEMBERSHIP, new Slot(0, 4, 0)));
         assertFalse(new SignedStopData(data.vote(), ByteString.copyFromUtf8("other"))

@@ -2,11 +2,11 @@ package org.kingcobra.bft.internal.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.cast;
-import static org.kingcobra.bft.internal.order.Scene.propose;
-import static org.kingcobra.bft.internal.order.Scene.said;
-import static org.kingcobra.bft.internal.order.Scene.status;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.cast;
+import static org.kingcobra.bft.internal.order.TestReplica.propose;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
+import static org.kingcobra.bft.internal.order.TestReplica.status;
 
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.Digest;
 class RepeatsTest {
     @Test
     void openVotesAndTheProposalAreSaidAgainOncePerWhile() {
-        Scene scene = Scene.of(1);
+        TestReplica scene = TestReplica.of(1);
         scene.hear(0, propose(0, 1, ONE));
         scene.hear(0, cast(0, SignedKind.WRITE, 0, 1, ONE));
         scene.hear(2, cast(2, SignedKind.WRITE, 0, 1, ONE));
@@ -41,7 +41,7 @@ class RepeatsTest {
 
     @Test
     void aLeaderRepeatsProposalsThatAreLateAndOnlySoMuchOfThem() {
-        Scene scene = Scene.of(0);
+        TestReplica scene = TestReplica.of(0);
         for (String text : List.of("a", "b")) {
             scene.submit(text.repeat(90));
         }
@@ -50,16 +50,19 @@ class RepeatsTest {
         assertEquals(2, proposals(scene.hear(3, status(0, true, 0, 0, 0))));
         scene.now = 120;
         assertEquals(1, proposals(scene.hear(1, status(0, true, 0, 1, 0))), "to each on its own");
-        scene.hear(2, new Message.FetchBatch(1, Scene.batch("a".repeat(90)).digest()));
-        scene.hear(2, new Message.FetchBatch(1, Scene.batch("a".repeat(90)).digest()));
-        scene.hear(2, new Message.FetchBatch(1, Scene.batch("a".repeat(90)).digest()));
+        scene.hear(
+                2, new Message.FetchBatch(1, TestReplica.batch("a".repeat(90)).digest()));
+        scene.hear(
+                2, new Message.FetchBatch(1, TestReplica.batch("a".repeat(90)).digest()));
+        scene.hear(
+                2, new Message.FetchBatch(1, TestReplica.batch("a".repeat(90)).digest()));
         assertEquals(0, proposals(scene.hear(2, status(0, true, 0, 0, 0))), "it was given as much as is due");
     }
 
     /** What it lacks waits in its queue: more of the same would only make that longer. */
     @Test
     void nothingIsRepeatedToAPeerThatGoesOn() {
-        Scene scene = Scene.of(0);
+        TestReplica scene = TestReplica.of(0);
         scene.goesTo(2, Digest.ZERO);
         scene.submit("open");
         scene.now = 101;
@@ -75,7 +78,7 @@ class RepeatsTest {
 
     @Test
     void whoIsLinkedAnewIsToldWhereThisReplicaStandsAndAnsweredInFull() {
-        Scene scene = Scene.of(0);
+        TestReplica scene = TestReplica.of(0);
         scene.submit("open");
         scene.now = 101;
         scene.hear(3, status(0, true, 0, 0, 0));
@@ -92,7 +95,7 @@ class RepeatsTest {
 
     @Test
     void reconnectingAgainAndAgainDoesNotLiftTheRateLimit() {
-        Scene scene = Scene.of(0);
+        TestReplica scene = TestReplica.of(0);
         scene.goesTo(1, Digest.ZERO);
         int decisions = 0;
         for (int link = 0; link < 10; link++) {
@@ -104,7 +107,7 @@ class RepeatsTest {
 
     @Test
     void aPeerThatMadeProgressBeforeItsLinkBrokeGetsTheRepeatsAtOnce() {
-        Scene scene = Scene.of(0);
+        TestReplica scene = TestReplica.of(0);
         scene.goesTo(2, Digest.ZERO);
         scene.hear(3, status(0, true, 0, 0, 0));
 

@@ -27,7 +27,7 @@ class RestartedReplicaTest {
             .withTimersMicros(500_000, 100_000, 1_000_000);
     private static final int ME = 1;
     private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     private static final Membership MEMBERSHIP =
             new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());
@@ -42,12 +42,12 @@ class RestartedReplicaTest {
         return new OrderingReplica(
                 new Replica(MEMBERSHIP, ME, REPLICAS.get(ME)),
                 SETTINGS,
-                new Scene.Trust(),
+                new TestReplica.Trust(),
                 new Incarnation(Digest.ZERO, genesis, Optional.empty(), Optional.empty(), records));
     }
 
     private List<Effect> hear(int from, Message message) {
-        return Scene.happens(replica, new Event.Received(from, message), 1);
+        return TestReplica.happens(replica, new Event.Received(from, message), 1);
     }
 
     private static Vote vote(int from, SignedKind kind, Slot slot, Digest digest) {

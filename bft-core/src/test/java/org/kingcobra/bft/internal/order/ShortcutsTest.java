@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.batch;
-import static org.kingcobra.bft.internal.order.Scene.cast;
-import static org.kingcobra.bft.internal.order.Scene.find;
-import static org.kingcobra.bft.internal.order.Scene.propose;
-import static org.kingcobra.bft.internal.order.Scene.said;
 import static org.kingcobra.bft.internal.order.SignedKind.ACCEPT;
 import static org.kingcobra.bft.internal.order.SignedKind.WRITE;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.batch;
+import static org.kingcobra.bft.internal.order.TestReplica.cast;
+import static org.kingcobra.bft.internal.order.TestReplica.find;
+import static org.kingcobra.bft.internal.order.TestReplica.propose;
+import static org.kingcobra.bft.internal.order.TestReplica.said;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -36,8 +36,8 @@ class ShortcutsTest {
             .withTimersMicros(1_000, 100, 200)
             .with(new OrderSettings.Shortcuts(WAIT_MICROS, 3, true));
 
-    private final Scene leader = new Scene(0, Incarnation.first(4), SETTINGS);
-    private final Scene follower = new Scene(1, Incarnation.first(4), SETTINGS);
+    private final TestReplica leader = new TestReplica(0, Incarnation.first(4), SETTINGS);
+    private final TestReplica follower = new TestReplica(1, Incarnation.first(4), SETTINGS);
 
     private static Message unsigned(int replica, SignedKind kind, Batch batch) {
         return new Message.VoteMessage(new Vote(kind, new Slot(0, 0, 1), batch.digest(), replica, ByteString.EMPTY));
@@ -103,7 +103,7 @@ class ShortcutsTest {
     @ParameterizedTest
     @CsvSource({"7, 1", "8, 2", "24, 4", "64, 4"})
     void theWaitForTheLastVoteGrowsWithTheBatchUpToABound(int envelopes, int waits) {
-        Scene scene = new Scene(
+        TestReplica scene = new TestReplica(
                 1, Incarnation.first(4), SETTINGS.withBatchesUpTo(64, 1_000).withTimersMicros(100_000, 10_000, 20_000));
         Batch large = batch(IntStream.range(0, envelopes).mapToObj(i -> "e" + i).toArray(String[]::new));
         scene.hear(0, propose(0, 1, large));

@@ -3,11 +3,11 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.order.Scene.MEMBERSHIP;
-import static org.kingcobra.bft.internal.order.Scene.ONE;
-import static org.kingcobra.bft.internal.order.Scene.SETTINGS;
-import static org.kingcobra.bft.internal.order.Scene.TWO;
-import static org.kingcobra.bft.internal.order.Scene.certificate;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.SETTINGS;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.certificate;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.wire.CertificateProto;
 /** With a window of two, a checkpoint each four sequences and a log of ten. */
 class StopDataBodyTest {
     private static final Optional<Certificate> NONE = Optional.empty();
-    private static final Optional<Certificate> AT_FOUR = Optional.of(Scene.checkpoint(4, ONE.digest()));
+    private static final Optional<Certificate> AT_FOUR = Optional.of(TestReplica.checkpoint(4, ONE.digest()));
 
     private static Certificate decided(long sequence) {
         return certificate(SignedKind.ACCEPT, 0, sequence, ONE);
@@ -36,7 +36,7 @@ class StopDataBodyTest {
 
     @Test
     void executedIsWhatTheLastDecisionsOrTheCheckpointProve() {
-        assertEquals(0, Scene.knowsNothing().executedSequence());
+        assertEquals(0, TestReplica.knowsNothing().executedSequence());
         assertEquals(4, new StopDataBody(AT_FOUR, List.of(), List.of()).executedSequence());
         assertEquals(6, new StopDataBody(AT_FOUR, List.of(decided(5), decided(6)), List.of()).executedSequence());
     }

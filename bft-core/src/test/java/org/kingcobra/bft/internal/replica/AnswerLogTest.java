@@ -16,10 +16,10 @@ import org.kingcobra.bft.model.Digest;
 
 class AnswerLogTest {
     private final Bench bench = new Bench(4);
-    private final Bench.Seat changed = bench.seat(3);
+    private final Bench.Seat changed = bench.replicaId(3);
 
     AnswerLogTest() {
-        IntStream.range(0, 4).forEach(seat -> bench.seat(seat).start(Durability.DURABLE));
+        IntStream.range(0, 4).forEach(replicaId -> bench.replicaId(replicaId).start(Durability.DURABLE));
     }
 
     @Test
@@ -53,6 +53,6 @@ class AnswerLogTest {
         assertEquals(List.of(4L), changed.diverged);
         changed.crash(100);
         changed.start(Durability.DURABLE);
-        assertEquals(bench.seat(0).chainHead(), changed.chainHead());
+        assertEquals(bench.replicaId(0).chainHead(), changed.chainHead());
     }
 }

@@ -15,14 +15,14 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.HostRules;
 import org.kingcobra.bft.internal.execution.HostValidation;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.TestStorage;
@@ -81,7 +81,7 @@ final class Bench {
     Bench(int size, OrderSettings settings) {
         this.settings = settings;
         replicas = IntStream.range(0, size)
-                .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+                .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
                 .toList();
         genesis = new Genesis(
                 ByteString.copyFrom(new byte[Genesis.NONCE_BYTES]),
@@ -93,7 +93,7 @@ final class Bench {
         }
     }
 
-    Seat seat(int number) {
+    Seat replicaId(int number) {
         return seats.get(number);
     }
 
@@ -110,7 +110,7 @@ final class Bench {
     }
 
     /** A service that counts, at some replica perhaps wrongly. */
-    private ReplicaHost newHost(Seat at) {
+    private BatchExecutor newHost(Seat at) {
         Mount counter = new Mount(TAG, "counter", space -> {
             space.cell("ballast", Codec.STRING, ballast);
             ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
@@ -123,8 +123,8 @@ final class Bench {
                 return Reply.done(count.get() + "!".repeat(ballast.isEmpty() ? 0 : (int) (count.get() % 7)));
             };
         });
-        HostRules rules = new HostRules(settings.window(), settings.checkpointInterval());
-        return new ReplicaHost(genesis, check, List.of(counter), rules);
+        ExecutionLimits rules = new ExecutionLimits(settings.window(), settings.checkpointInterval());
+        return new BatchExecutor(genesis, check, List.of(counter), rules);
     }
 
     /** A client asks all who run for so many operations, each by itself. */
@@ -154,9 +154,9 @@ final class Bench {
 
     /** To all who run. */
     void submit(ByteString envelope) {
-        for (Seat seat : seats) {
-            if (!seat.isCutOff) {
-                todo.add(() -> seat.node.ifPresent(node -> node.submit(envelope, nowMicros)));
+        for (Seat replicaId : seats) {
+            if (!replicaId.isCutOff) {
+                todo.add(() -> replicaId.node.ifPresent(node -> node.submit(envelope, nowMicros)));
             }
         }
     }
@@ -177,11 +177,11 @@ final class Bench {
             isBusy = !todo.isEmpty();
             while (!todo.isEmpty()) {
                 todo.remove().run();
-                seats.forEach(seat -> seat.node.ifPresent(node -> node.settle(nowMicros)));
+                seats.forEach(replicaId -> replicaId.node.ifPresent(node -> node.settle(nowMicros)));
             }
-            for (Seat seat : seats) {
-                isBusy |= seat.syncIfAsked();
-                isBusy |= seat.worksOn();
+            for (Seat replicaId : seats) {
+                isBusy |= replicaId.syncIfAsked();
+                isBusy |= replicaId.worksOn();
             }
         }
     }
@@ -207,8 +207,11 @@ final class Bench {
             while (!onTheirWay.isEmpty() && onTheirWay.element().atMicros() <= nowMicros) {
                 todo.add(onTheirWay.remove().what());
             }
-            for (Seat seat : seats) {
-                seat.node.filter(node -> node.nextWakeMicros() <= nowMicros).ifPresent(node -> node.tick(nowMicros));
+            for (Seat replicaId : seats) {
+                replicaId
+                        .node
+                        .filter(node -> node.nextWakeMicros() <= nowMicros)
+                        .ifPresent(node -> node.tick(nowMicros));
             }
             settle();
         }
@@ -345,7 +348,7 @@ final class Bench {
         }
 
         @Override
-        public void restored(ReplicaHost state) {
+        public void restored(BatchExecutor state) {
             restored.add(state.sequence());
         }
 

@@ -35,10 +35,10 @@ class BootTest {
     private static final String SEGMENT = "log-";
 
     private final Bench bench = new Bench(1);
-    private final Bench.Seat seat = bench.seat(0);
+    private final Bench.Seat replicaId = bench.replicaId(0);
 
     private void run(int operations) {
-        seat.start(Durability.DURABLE);
+        replicaId.start(Durability.DURABLE);
         bench.ask(operations);
         bench.pass(100_000);
     }
@@ -48,11 +48,13 @@ class BootTest {
     }
 
     private Boot startAgain(Durability durability) {
-        return seat.read(durability).orElseThrow();
+        return replicaId.read(durability).orElseThrow();
     }
 
     private List<String> files(String word) {
-        return seat.disk.files().stream().filter(file -> file.startsWith(word)).toList();
+        return replicaId.disk.files().stream()
+                .filter(file -> file.startsWith(word))
+                .toList();
     }
 
     private String newest(String word) {
@@ -60,11 +62,11 @@ class BootTest {
     }
 
     private void rot(String file) {
-        seat.disk.flipBit(file, seat.disk.read(file).size() / 2);
+        replicaId.disk.flipBit(file, replicaId.disk.read(file).size() / 2);
     }
 
     private void assertAmnesiac(Boot start) {
-        assertEquals(seat.nonce(), start.incarnation().nonce());
+        assertEquals(replicaId.nonce(), start.incarnation().nonce());
         assertEquals(0, start.host().sequence());
         assertEquals(List.of(), start.incarnation().records());
         assertEquals(Optional.empty(), start.snapshot());
@@ -84,7 +86,7 @@ class BootTest {
         for (int percent = 0; percent <= 100; percent += 10) {
             startAgain();
             startAgain();
-            seat.disk.crash(percent);
+            replicaId.disk.crash(percent);
             assertEquals(Digest.ZERO, startAgain().incarnation().nonce(), percent + " % of each file is there");
         }
     }
@@ -97,16 +99,16 @@ class BootTest {
     @Test
     void aReplicaGoesOnWhereItWasWhateverWasNotSynced() {
         run(11);
-        Digest head = seat.chainHead();
+        Digest head = replicaId.chainHead();
         for (int percent = 0; percent <= 100; percent += 25) {
-            seat.crash(percent);
+            replicaId.crash(percent);
             Boot start = startAgain();
             assertEquals(Digest.ZERO, start.incarnation().nonce());
             assertEquals(8, start.host().sequence(), "the newest checkpoint");
             assertTrue(start.snapshot().isPresent());
-            seat.start(Durability.DURABLE);
+            replicaId.start(Durability.DURABLE);
             bench.pass(100_000);
-            assertEquals(head, seat.chainHead());
+            assertEquals(head, replicaId.chainHead());
         }
     }
 
@@ -114,35 +116,35 @@ class BootTest {
     void aReplicaThatLedBeforeLeadsInTheNextRegencyAndAnswersGoOn() {
         run(5);
         for (int restart = 1; restart < 4; restart++) {
-            seat.crash(0);
+            replicaId.crash(0);
             run(3);
-            assertEquals(5 + 3 * restart, seat.sequence());
+            assertEquals(5 + 3 * restart, replicaId.sequence());
         }
     }
 
     @Test
     void whereTheNewestSnapshotIsLostTheOneThatTheLogWasCutForWillDo() {
         run(19);
-        Digest head = seat.chainHead();
+        Digest head = replicaId.chainHead();
         rot(newest(SNAPSHOT));
         Boot start = startAgain();
         assertEquals(12, start.host().sequence());
         assertEquals(Digest.ZERO, start.incarnation().nonce());
-        seat.start(Durability.DURABLE);
+        replicaId.start(Durability.DURABLE);
         bench.pass(100_000);
-        assertEquals(head, seat.chainHead());
+        assertEquals(head, replicaId.chainHead());
     }
 
     /** The log is cut for the second checkpoint as soon as the third is written, not only when that is on disk. */
     @Test
     void whoHasOnlyAStateOlderThanItsLogHasForgottenVotes() {
         run(4);
-        ByteString first = seat.disk.read(newest(SNAPSHOT));
+        ByteString first = replicaId.disk.read(newest(SNAPSHOT));
         String firstFile = newest(SNAPSHOT);
         bench.ask(15);
         files(SNAPSHOT).forEach(this::rot);
-        if (!seat.disk.files().contains(firstFile)) {
-            seat.disk.append(firstFile, first);
+        if (!replicaId.disk.files().contains(firstFile)) {
+            replicaId.disk.append(firstFile, first);
         }
         assertAmnesiac(startAgain());
     }
@@ -150,19 +152,19 @@ class BootTest {
     @Test
     void withoutAnySnapshotALogThatWasCutIsWorthNothing() {
         run(19);
-        files(SNAPSHOT).forEach(seat.disk::delete);
+        files(SNAPSHOT).forEach(replicaId.disk::delete);
         assertAmnesiac(startAgain());
     }
 
     @Test
     void withoutAnySnapshotALogThatWasNeverCutIsWorthAll() {
         run(7);
-        Digest head = seat.chainHead();
-        files(SNAPSHOT).forEach(seat.disk::delete);
+        Digest head = replicaId.chainHead();
+        files(SNAPSHOT).forEach(replicaId.disk::delete);
         assertEquals(0, startAgain().host().sequence());
-        seat.start(Durability.DURABLE);
+        replicaId.start(Durability.DURABLE);
         bench.pass(100_000);
-        assertEquals(head, seat.chainHead());
+        assertEquals(head, replicaId.chainHead());
     }
 
     @Test
@@ -175,7 +177,7 @@ class BootTest {
     @Test
     void aLostDirectoryIsAmnesia() {
         run(7);
-        seat.disk.files().forEach(seat.disk::delete);
+        replicaId.disk.files().forEach(replicaId.disk::delete);
         assertAmnesiac(startAgain());
     }
 
@@ -183,11 +185,11 @@ class BootTest {
     void whoDidNotWaitForItsDiskHasForgottenVotesInWhateverModeItStarts() {
         for (Durability before : List.of(Durability.ASYNC, Durability.MEMORY)) {
             for (Durability after : Durability.values()) {
-                seat.disk.files().forEach(seat.disk::delete);
-                FirstBoot.init(seat.disk);
-                seat.start(before);
+                replicaId.disk.files().forEach(replicaId.disk::delete);
+                FirstBoot.init(replicaId.disk);
+                replicaId.start(before);
                 bench.pass(100_000);
-                seat.crash(100);
+                replicaId.crash(100);
                 assertAmnesiac(startAgain(after));
             }
         }
@@ -196,29 +198,29 @@ class BootTest {
     @Test
     void aLaterIncarnationIsGoneOnWithAsWell() {
         run(3);
-        seat.disk.files().forEach(seat.disk::delete);
-        seat.start(Durability.DURABLE);
-        Digest nonce = seat.nonce();
-        assertTrue(seat.node().isLaterIncarnation());
-        assertFalse(seat.node().takesPart());
+        replicaId.disk.files().forEach(replicaId.disk::delete);
+        replicaId.start(Durability.DURABLE);
+        Digest nonce = replicaId.nonce();
+        assertTrue(replicaId.node().isLaterIncarnation());
+        assertFalse(replicaId.node().takesPart());
         bench.pass(100_000);
-        seat.crash(0);
+        replicaId.crash(0);
         assertEquals(nonce, startAgain().incarnation().nonce());
         assertEquals(nonce, startAgain().incarnation().nonce());
     }
 
     @Test
     void aFullDiskRefusesTheFirstStartAndThatOfAnAmnesiacUntilThereIsRoom() {
-        seat.disk.hasRoomFor(10);
-        assertEquals(Optional.empty(), seat.read(Durability.DURABLE));
-        seat.disk.hasRoomFor(Long.MAX_VALUE);
+        replicaId.disk.hasRoomFor(10);
+        assertEquals(Optional.empty(), replicaId.read(Durability.DURABLE));
+        replicaId.disk.hasRoomFor(Long.MAX_VALUE);
         run(3);
-        files(SEGMENT).forEach(seat.disk::delete);
-        seat.disk.hasRoomFor(10);
-        assertEquals(Optional.empty(), seat.read(Durability.DURABLE));
-        assertEquals(Optional.empty(), seat.read(Durability.ASYNC));
-        assertTrue(seat.read(Durability.MEMORY).isPresent(), "nothing is written");
-        seat.disk.hasRoomFor(Long.MAX_VALUE);
+        files(SEGMENT).forEach(replicaId.disk::delete);
+        replicaId.disk.hasRoomFor(10);
+        assertEquals(Optional.empty(), replicaId.read(Durability.DURABLE));
+        assertEquals(Optional.empty(), replicaId.read(Durability.ASYNC));
+        assertTrue(replicaId.read(Durability.MEMORY).isPresent(), "nothing is written");
+        replicaId.disk.hasRoomFor(Long.MAX_VALUE);
         assertAmnesiac(startAgain());
     }
 
@@ -235,8 +237,8 @@ class BootTest {
     }
 
     private ReplicaLog begun() {
-        seat.disk.delete("first-boot");
-        ReplicaLog log = ReplicaLog.open(seat.disk, seat.log()).log();
+        replicaId.disk.delete("first-boot");
+        ReplicaLog log = ReplicaLog.open(replicaId.disk, replicaId.log()).log();
         assertEquals(Storage.Outcome.WRITTEN, log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE));
         return log;
     }
@@ -249,8 +251,10 @@ class BootTest {
     @Test
     void aStateThatNobodySignedOrCanReadIsNone() {
         run(4);
-        Recovered.Snapshot genuine =
-                ReplicaLog.open(seat.disk, seat.log()).recovered().snapshot().orElseThrow();
+        Recovered.Snapshot genuine = ReplicaLog.open(replicaId.disk, replicaId.log())
+                .recovered()
+                .snapshot()
+                .orElseThrow();
         Digest digest = genuine.checkpoint().digest();
         Certificate unsigned =
                 new Certificate(SignedKind.CHECKPOINT, genuine.checkpoint().slot(), digest, new TreeMap<>());
@@ -262,14 +266,14 @@ class BootTest {
                         signed(4, digest), new StateImage(ByteString.copyFromUtf8("no state"), List.of())),
                 new Recovered.Snapshot(signed(4, digest), new StateImage(ByteString.EMPTY, List.of())));
         for (Recovered.Snapshot snapshot : false1) {
-            seat.disk.files().forEach(seat.disk::delete);
+            replicaId.disk.files().forEach(replicaId.disk::delete);
             begun().checkpoint(snapshot);
             Boot start = startAgain();
             assertEquals(0, start.host().sequence());
             assertEquals(Optional.empty(), start.snapshot());
             assertEquals(Digest.ZERO, start.incarnation().nonce(), "its log was not cut for it");
         }
-        seat.disk.files().forEach(seat.disk::delete);
+        replicaId.disk.files().forEach(replicaId.disk::delete);
         begun().checkpoint(genuine);
         assertEquals(4, startAgain().host().sequence());
     }
@@ -278,27 +282,27 @@ class BootTest {
     void aDamagedLogIsSetAsideWholeUntilACheckpointCoversIt() {
         run(11);
         rot(newest(SEGMENT));
-        Map<String, ByteString> before = Maps.toMap(seat.disk.files(), seat.disk::read);
+        Map<String, ByteString> before = Maps.toMap(replicaId.disk.files(), replicaId.disk::read);
 
         Boot start = startAgain();
 
         assertAmnesiac(start);
-        assertEquals(List.of(before), Lists.transform(seat.disk.setAside, TestStorage.SetAside::files));
-        assertEquals(11, seat.disk.setAside.get(0).lastSequence());
+        assertEquals(List.of(before), Lists.transform(replicaId.disk.setAside, TestStorage.SetAside::files));
+        assertEquals(11, replicaId.disk.setAside.get(0).lastSequence());
         assertTrue(start.repairs().get(0).contains("set-aside"), start.repairs()::toString);
     }
 
     @Test
     void theFilesOfAnotherOwnerAreSetAsideForGood() {
         run(11);
-        Set<String> before = seat.disk.files();
+        Set<String> before = replicaId.disk.files();
         ReplicaLog.LogSettings other = new ReplicaLog.LogSettings(ByteString.copyFromUtf8("another"), 7, 1 << 20);
 
-        assertAmnesiac(Boot.from(seat.disk, other, Durability.DURABLE, seat.parts(), seat.nonce())
+        assertAmnesiac(Boot.from(replicaId.disk, other, Durability.DURABLE, replicaId.parts(), replicaId.nonce())
                 .orElseThrow());
 
-        assertEquals(before, seat.disk.setAside.get(0).files().keySet());
-        assertEquals(Long.MAX_VALUE, seat.disk.setAside.get(0).lastSequence());
+        assertEquals(before, replicaId.disk.setAside.get(0).files().keySet());
+        assertEquals(Long.MAX_VALUE, replicaId.disk.setAside.get(0).lastSequence());
     }
 
     @Test
@@ -312,14 +316,14 @@ class BootTest {
                 startAgain().repairs().stream()
                         .filter(repair -> repair.contains(damaged))
                         .count());
-        assertEquals(List.of(), seat.disk.setAside);
+        assertEquals(List.of(), replicaId.disk.setAside);
     }
 
     @Test
     void aFirstBootTokenBesideALostLogDoesNotSurviveTheAmnesia() {
         run(3);
-        files(SEGMENT).forEach(seat.disk::delete);
-        FirstBoot.init(seat.disk);
+        files(SEGMENT).forEach(replicaId.disk::delete);
+        FirstBoot.init(replicaId.disk);
 
         assertAmnesiac(startAgain());
         assertNotEquals(Digest.ZERO, startAgain().incarnation().nonce());

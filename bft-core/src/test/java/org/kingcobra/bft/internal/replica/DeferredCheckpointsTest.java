@@ -13,21 +13,21 @@ class DeferredCheckpointsTest {
     private static final long SECOND_MICROS = 1_000_000;
 
     private final Bench bench = new Bench(4, Bench.SETTINGS.withDeferralBytesMax(100 << 10));
-    private final Bench.Seat fourth = bench.seat(3);
+    private final Bench.Seat fourth = bench.replicaId(3);
 
     @BeforeEach
     void startAll() {
         for (int number = 0; number < 4; number++) {
-            bench.seat(number).start(Durability.DURABLE);
+            bench.replicaId(number).start(Durability.DURABLE);
         }
     }
 
     private void assertLevel(long sequence, long stable) {
         for (int number = 0; number < 4; number++) {
-            Bench.Seat seat = bench.seat(number);
-            assertEquals(sequence, seat.sequence(), seat.node()::toString);
-            assertEquals(stable, seat.node().order().orElseThrow().stableSequence(), seat.node()::toString);
-            assertEquals(bench.seat(0).chainHead(), seat.chainHead());
+            Bench.Seat replicaId = bench.replicaId(number);
+            assertEquals(sequence, replicaId.sequence(), replicaId.node()::toString);
+            assertEquals(stable, replicaId.node().order().orElseThrow().stableSequence(), replicaId.node()::toString);
+            assertEquals(bench.replicaId(0).chainHead(), replicaId.chainHead());
         }
     }
 
@@ -35,7 +35,7 @@ class DeferredCheckpointsTest {
     void aGroupThatLosesPowerReplaysALongLogAndKeepsItsSchedule() {
         bench.ask(80);
         for (int number = 0; number < 4; number++) {
-            bench.seat(number).crash(0);
+            bench.replicaId(number).crash(0);
         }
         startAll();
         bench.pass(3 * SECOND_MICROS);
@@ -68,7 +68,7 @@ class DeferredCheckpointsTest {
         bench.ask(45);
         fourth.isCutOff = false;
         fourth.node().linked(0, bench.nowMicros());
-        bench.seat(0).node().linked(3, bench.nowMicros());
+        bench.replicaId(0).node().linked(3, bench.nowMicros());
         bench.settle();
 
         assertLevel(50, 4);

@@ -19,22 +19,24 @@ class ForgottenVotesTest {
 
     /** The first replicas run and order one batch, as far as they get. Then replica 1 starts again. */
     private ReplicaNode restartedAfterOneBatch(int running) {
-        IntStream.range(0, running).forEach(seat -> bench.seat(seat).start(Durability.DURABLE));
+        IntStream.range(0, running)
+                .forEach(replicaId -> bench.replicaId(replicaId).start(Durability.DURABLE));
         bench.ask(1);
-        bench.seat(1).crash(100);
-        bench.seat(1).start(Durability.DURABLE);
-        return bench.seat(1).node();
+        bench.replicaId(1).crash(100);
+        bench.replicaId(1).start(Durability.DURABLE);
+        return bench.replicaId(1).node();
     }
 
     private Certificate decision(long sequence, Integer... signers) {
-        Digest batch = bench.seat(1).said.stream()
+        Digest batch = bench.replicaId(1).said.stream()
                 .filter(Message.VoteMessage.class::isInstance)
                 .map(message -> ((Message.VoteMessage) message).vote().digest())
                 .findFirst()
                 .orElseThrow();
         Membership keys = bench.membership();
         return Certificate.of(Stream.of(signers)
-                .map(seat -> keys.sign(seat, bench.replica(seat), SignedKind.ACCEPT, keys.slot(0, sequence), batch))
+                .map(replicaId -> keys.sign(
+                        replicaId, bench.replica(replicaId), SignedKind.ACCEPT, keys.slot(0, sequence), batch))
                 .toList());
     }
 

@@ -28,14 +28,14 @@ class LaggardProperties {
                 .mapToObj(letter -> Character.toString((char) letter))
                 .collect(Collectors.joining());
         bench.delayMicros = 20_000;
-        for (int seat = 0; seat < 4; seat++) {
-            bench.seat(seat).start(Durability.MEMORY);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            bench.replicaId(replicaId).start(Durability.MEMORY);
         }
-        Bench.Seat laggard = bench.seat(LAGGARD);
+        Bench.Seat laggard = bench.replicaId(LAGGARD);
         laggard.isCutOff = true;
         load(bench, 3 * CHECKPOINT_INTERVAL);
         laggard.isCutOff = false;
-        long healed = bench.seat(0).sequence();
+        long healed = bench.replicaId(0).sequence();
         int rounds = 0;
         while (!isLevel(bench)) {
             load(bench, 1);
@@ -52,8 +52,8 @@ class LaggardProperties {
     }
 
     private static boolean isLevel(Bench bench) {
-        return bench.seat(LAGGARD).sequence() + CHECKPOINT_INTERVAL
-                > bench.seat(0).sequence();
+        return bench.replicaId(LAGGARD).sequence() + CHECKPOINT_INTERVAL
+                > bench.replicaId(0).sequence();
     }
 
     /** One after the other, whether or not what was asked before is ordered yet. */

@@ -41,8 +41,8 @@ class OverloadTest {
 
     @Test
     void aBacklogCostsNoCorrectLeaderItsRegency() {
-        for (int seat = 0; seat < 4; seat++) {
-            bench.seat(seat).start(Durability.MEMORY);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            bench.replicaId(replicaId).start(Durability.MEMORY);
         }
         bench.delayMicros = MESSAGE_MICROS;
         int wanted = 0;
@@ -51,28 +51,28 @@ class OverloadTest {
             for (int i = 0; i < WANTED_PER_ROUND; i++, wanted++) {
                 envelopes.add(bench.envelope(clients.get(wanted % CLIENTS), 1 + wanted / CLIENTS));
             }
-            for (int seat = 0; seat < 4; seat++) {
+            for (int replicaId = 0; replicaId < 4; replicaId++) {
                 Collections.rotate(envelopes, 1); // where there is room for some, each replica takes others
-                submit(bench.seat(seat).node(), envelopes);
+                submit(bench.replicaId(replicaId).node(), envelopes);
             }
             bench.pass(10_000);
         }
-        for (int seat = 0; seat < 4; seat++) {
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
             assertEquals(
                     0,
-                    bench.seat(seat).node().order().orElseThrow().replacedLeaders(),
-                    "of replica " + seat + ", " + outcomes);
+                    bench.replicaId(replicaId).node().order().orElseThrow().replacedLeaders(),
+                    "of replica " + replicaId + ", " + outcomes);
         }
         assertTrue(outcomes.getOrDefault(Outcome.BUSY, 0) > 4 * wanted / 2, "said at once: " + outcomes);
         assertTrue(
-                bench.seat(0).sequence() > ROUNDS / 6,
-                "at full speed: " + bench.seat(0).sequence());
+                bench.replicaId(0).sequence() > ROUNDS / 6,
+                "at full speed: " + bench.replicaId(0).sequence());
     }
 
     @Test
     void aMachineThatStandsStillForAWhileCostsNoCorrectLeaderItsRegency() {
-        for (int seat = 0; seat < 4; seat++) {
-            bench.seat(seat).start(Durability.MEMORY);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            bench.replicaId(replicaId).start(Durability.MEMORY);
         }
         bench.delayMicros = MESSAGE_MICROS;
         bench.pass(SLOW.leaderTimeoutMicros());
@@ -82,16 +82,16 @@ class OverloadTest {
             bench.standStill(3 * SLOW.leaderTimeoutMicros());
         }
         bench.pass(SLOW.leaderTimeoutMicros());
-        for (int seat = 0; seat < 4; seat++) {
-            assertEquals(0, bench.seat(seat).node().regency().regency());
-            assertEquals(0, bench.seat(seat).node().holdings().pendingEnvelopes());
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            assertEquals(0, bench.replicaId(replicaId).node().regency().regency());
+            assertEquals(0, bench.replicaId(replicaId).node().holdings().pendingEnvelopes());
         }
     }
 
     @Test
     void anEnvelopeThatLosesItsPlaceIsNamedSoThatItsClientGetsBusy() {
-        bench.seat(0).start(Durability.MEMORY);
-        ReplicaNode node = bench.seat(0).node();
+        bench.replicaId(0).start(Durability.MEMORY);
+        ReplicaNode node = bench.replicaId(0).node();
         long taken = 0;
         while (node.submit(bench.envelope(clients.get(0), taken + 1), 0).outcome() == Outcome.TAKEN) {
             taken++;

@@ -18,8 +18,8 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.engine.DecidedBatch;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.order.FastRead;
 import org.kingcobra.bft.internal.order.FastRead.ReadMark;
 import org.kingcobra.bft.model.ClientId;
@@ -32,7 +32,7 @@ class PendingReadsTest {
 
     private long readSteps;
     private int resultBytes;
-    private final ReplicaHost host = new ReplicaHost(
+    private final BatchExecutor host = new BatchExecutor(
             Replies.GENESIS,
             new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()),
             List.of(new Mount(1, "sized", space -> new Service() {

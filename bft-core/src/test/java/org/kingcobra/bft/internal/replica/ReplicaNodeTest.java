@@ -24,17 +24,17 @@ class ReplicaNodeTest {
     private static final long SECOND_MICROS = 1_000_000;
 
     private final Bench bench = new Bench(4);
-    private final Bench.Seat fourth = bench.seat(3);
+    private final Bench.Seat fourth = bench.replicaId(3);
 
     private void startAll() {
         for (int number = 0; number < 4; number++) {
-            bench.seat(number).start(Durability.DURABLE);
+            bench.replicaId(number).start(Durability.DURABLE);
         }
     }
 
     private void assertAllAreEqual() {
         for (int number = 1; number < 4; number++) {
-            assertEquals(bench.seat(0).chainHead(), bench.seat(number).chainHead(), "replica " + number);
+            assertEquals(bench.replicaId(0).chainHead(), bench.replicaId(number).chainHead(), "replica " + number);
         }
     }
 
@@ -42,7 +42,7 @@ class ReplicaNodeTest {
     void fourReplicasOrderAndCheckpoint() {
         startAll();
         bench.ask(9);
-        assertEquals(9, bench.seat(0).sequence());
+        assertEquals(9, bench.replicaId(0).sequence());
         assertAllAreEqual();
         assertFalse(fourth.node().isLaterIncarnation());
         assertTrue(fourth.node().toString().contains("stable 8"), fourth.node()::toString);
@@ -54,7 +54,7 @@ class ReplicaNodeTest {
         startAll();
         bench.ask(1);
         assertFalse(fourth.node().isAtRest());
-        assertTrue(fourth.node().isSeatedForGood());
+        assertTrue(fourth.node().isDurableMember());
     }
 
     @Test
@@ -176,15 +176,15 @@ class ReplicaNodeTest {
         startAll();
         for (int round = 0; round < 6; round++) {
             bench.ask(3);
-            long before = bench.seat(0).sequence();
+            long before = bench.replicaId(0).sequence();
             for (int number = 0; number < 4; number++) {
-                bench.seat(number).crash((20 * (round + number)) % 120);
+                bench.replicaId(number).crash((20 * (round + number)) % 120);
             }
             startAll();
             bench.pass(3 * SECOND_MICROS);
             for (int number = 0; number < 4; number++) {
-                assertTrue(bench.seat(number).sequence() >= before, "replica " + number + " in round " + round);
-                assertFalse(bench.seat(number).node().isLaterIncarnation());
+                assertTrue(bench.replicaId(number).sequence() >= before, "replica " + number + " in round " + round);
+                assertFalse(bench.replicaId(number).node().isLaterIncarnation());
             }
             assertAllAreEqual();
         }

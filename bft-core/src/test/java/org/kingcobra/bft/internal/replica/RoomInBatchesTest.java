@@ -41,8 +41,8 @@ class RoomInBatchesTest {
     }
 
     private void start(int from) {
-        for (int seat = from; seat < 4; seat++) {
-            bench.seat(seat).start(Durability.MEMORY);
+        for (int replicaId = from; replicaId < 4; replicaId++) {
+            bench.replicaId(replicaId).start(Durability.MEMORY);
         }
     }
 
@@ -50,14 +50,14 @@ class RoomInBatchesTest {
     private void answerPingsFor(long micros) {
         for (long until = bench.nowMicros() + micros; bench.nowMicros() < until; ) {
             bench.pass(1);
-            for (int seat = 1; seat < 4; seat++) {
-                bench.seat(seat).node().receive(0, new Message.Pong(), bench.nowMicros());
+            for (int replicaId = 1; replicaId < 4; replicaId++) {
+                bench.replicaId(replicaId).node().receive(0, new Message.Pong(), bench.nowMicros());
             }
         }
     }
 
-    private boolean isServed(int seat) {
-        return bench.seat(seat).node().host().firstFreeOperation(victim.id()) == 2;
+    private boolean isServed(int replicaId) {
+        return bench.replicaId(replicaId).node().host().firstFreeOperation(victim.id()) == 2;
     }
 
     private void propose(long sequence, List<ByteString> filler) {
@@ -68,8 +68,8 @@ class RoomInBatchesTest {
                 bench.membership()
                         .sign(0, bench.replica(0), SignedKind.PROPOSE, new Slot(0, 0, sequence), batch.digest()),
                 batch);
-        for (int seat = 1; seat < 4; seat++) {
-            bench.seat(seat).node().receive(0, proposal, bench.nowMicros());
+        for (int replicaId = 1; replicaId < 4; replicaId++) {
+            bench.replicaId(replicaId).node().receive(0, proposal, bench.nowMicros());
         }
         bench.settleWithLastVoteWaits();
     }
@@ -82,16 +82,19 @@ class RoomInBatchesTest {
         propose(1, filler(0, FULL));
         answerPingsFor(SETTINGS.leaderTimeoutMicros() / 2);
         propose(2, filler(FULL, 2 * FULL));
-        for (int seat = 1; seat < 4; seat++) {
-            assertEquals(2, bench.seat(seat).sequence());
-            assertEquals(1, bench.seat(seat).node().holdings().pendingEnvelopes(), "it was ordered twice, and waits");
+        for (int replicaId = 1; replicaId < 4; replicaId++) {
+            assertEquals(2, bench.replicaId(replicaId).sequence());
+            assertEquals(
+                    1,
+                    bench.replicaId(replicaId).node().holdings().pendingEnvelopes(),
+                    "it was ordered twice, and waits");
         }
         assertTrue(!isServed(1));
         answerPingsFor(SETTINGS.leaderTimeoutMicros());
-        for (int seat = 1; seat < 4; seat++) {
-            assertEquals(new Slot(0, 1, 0), bench.seat(seat).node().regency());
-            assertTrue(isServed(seat), bench.seat(seat).node()::toString);
-            assertEquals(0, bench.seat(seat).node().holdings().pendingEnvelopes());
+        for (int replicaId = 1; replicaId < 4; replicaId++) {
+            assertEquals(new Slot(0, 1, 0), bench.replicaId(replicaId).node().regency());
+            assertTrue(isServed(replicaId), bench.replicaId(replicaId).node()::toString);
+            assertEquals(0, bench.replicaId(replicaId).node().holdings().pendingEnvelopes());
         }
     }
 
@@ -101,9 +104,9 @@ class RoomInBatchesTest {
         filler(1, 2 * FULL).forEach(bench::submit);
         bench.submit(asked);
         bench.pass(2 * SETTINGS.leaderTimeoutMicros());
-        for (int seat = 1; seat < 4; seat++) {
-            assertEquals(new Slot(0, 1, 0), bench.seat(seat).node().regency());
-            assertTrue(isServed(seat), bench.seat(seat).node()::toString);
+        for (int replicaId = 1; replicaId < 4; replicaId++) {
+            assertEquals(new Slot(0, 1, 0), bench.replicaId(replicaId).node().regency());
+            assertTrue(isServed(replicaId), bench.replicaId(replicaId).node()::toString);
         }
     }
 
@@ -113,10 +116,10 @@ class RoomInBatchesTest {
         filler(1, 2 * FULL).forEach(bench::submit);
         bench.submit(asked);
         bench.pass(2 * SETTINGS.leaderTimeoutMicros());
-        for (int seat = 0; seat < 4; seat++) {
-            assertEquals(new Slot(0, 0, 0), bench.seat(seat).node().regency());
-            assertTrue(isServed(seat), bench.seat(seat).node()::toString);
-            assertEquals(0, bench.seat(seat).node().holdings().pendingEnvelopes());
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            assertEquals(new Slot(0, 0, 0), bench.replicaId(replicaId).node().regency());
+            assertTrue(isServed(replicaId), bench.replicaId(replicaId).node()::toString);
+            assertEquals(0, bench.replicaId(replicaId).node().holdings().pendingEnvelopes());
         }
     }
 }

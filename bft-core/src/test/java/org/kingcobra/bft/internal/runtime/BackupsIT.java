@@ -129,7 +129,7 @@ class BackupsIT {
 
         ConfigurationChain root = ConfigurationChain.of(group.config.genesis());
         ConfigurationChain.ChainLink link = ConfigurationChain.ChainLink.unsigned(
-                new Configuration(1, root.newest().seats(), Optional.of(Authority.of(ALICE.id()))));
+                new Configuration(1, root.newest().members(), Optional.of(Authority.of(ALICE.id()))));
         GroupConfig known = new GroupConfig(
                 group.config.genesis(),
                 root.trusting(List.of(link)),

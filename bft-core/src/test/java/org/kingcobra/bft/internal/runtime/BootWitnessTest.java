@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.internal.log.FirstBoot;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -20,7 +20,7 @@ class BootWitnessTest {
     private static final Genesis GENESIS = new Genesis(
             Digest.ZERO.bytes(),
             IntStream.range(0, 4)
-                    .mapToObj(seat -> ContractGroup.replica(seat).id())
+                    .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
                     .toList());
 
     private final Path folder;
@@ -29,16 +29,16 @@ class BootWitnessTest {
         this.folder = folder;
     }
 
-    private BootWitness open(String name, int seat) throws IOException {
-        return new BootWitness(folder.resolve(name), new Member(GENESIS, seat, ContractGroup.replica(seat)));
+    private BootWitness open(String name, int replicaId) throws IOException {
+        return new BootWitness(folder.resolve(name), new Self(GENESIS, replicaId, ContractGroup.replica(replicaId)));
     }
 
     /** Boots replica 0 from a folder. Each peer starts from its own folder to answer. */
     private String boot(String name, boolean hasGroupRun, int... peers) throws IOException {
         try (BootWitness own = open(name, 0)) {
-            for (int seat : peers) {
-                try (BootWitness peer = open("peer" + seat, seat)) {
-                    own.hear(seat, peer.witness(0, GENESIS.replicas().get(0), own.token()));
+            for (int replicaId : peers) {
+                try (BootWitness peer = open("peer" + replicaId, replicaId)) {
+                    own.hear(replicaId, peer.witness(0, GENESIS.replicas().get(0), own.token()));
                 }
             }
             if (own.isPending()) {

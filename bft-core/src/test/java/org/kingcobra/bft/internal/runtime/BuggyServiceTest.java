@@ -105,8 +105,8 @@ class BuggyServiceTest {
     @Test
     void aStartWithoutTwoReplicasFoldersLeavesTheirPlacesEmpty() throws IOException {
         count(Counter::new, 3);
-        for (int seat = 1; seat <= 2; seat++) {
-            Files.move(GroupFolder.replica(folder, seat), folder.resolve("unmounted-" + seat));
+        for (int replicaId = 1; replicaId <= 2; replicaId++) {
+            Files.move(GroupFolder.replica(folder, replicaId), folder.resolve("unmounted-" + replicaId));
         }
 
         assertRefused(Counter::new, "replica 2: it has no log");

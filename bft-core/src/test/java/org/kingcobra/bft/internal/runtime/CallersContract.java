@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
@@ -180,8 +180,8 @@ abstract class CallersContract extends FaultyReplicaContract {
                         Reply.done(Integer.toString(lines)),
                         reader.submitRead(Chronicle.TAG, orderedQuery).join());
             }
-            assertTrue(reader.read(77, ByteString.EMPTY).is(HostStatus.UNKNOWN_SERVICE));
-            assertTrue(reader.read(77, orderedQuery).is(HostStatus.UNKNOWN_SERVICE));
+            assertTrue(reader.read(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
+            assertTrue(reader.read(77, orderedQuery).is(CoreStatus.UNKNOWN_SERVICE));
             assertOneHistory(contract, 10);
         }
     }

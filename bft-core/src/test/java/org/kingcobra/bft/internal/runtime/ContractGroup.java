@@ -53,8 +53,8 @@ final class ContractGroup implements AutoCloseable {
                 GroupLauncher.embedded(n, known.withManualClock(clockMicros::get), links, Chronicle.MOUNT);
     }
 
-    static Identity replica(int seat) {
-        return Identities.wellKnown("replica " + seat);
+    static Identity replica(int replicaId) {
+        return Identities.wellKnown("replica " + replicaId);
     }
 
     Client client() {

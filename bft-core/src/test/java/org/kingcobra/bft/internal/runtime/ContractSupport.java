@@ -20,8 +20,8 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.runtime.ContractGroup.Heard;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
@@ -66,9 +66,9 @@ abstract class ContractSupport {
         return List.of(foreign, ByteString.copyFrom(badSignature), ByteString.copyFrom(badBody));
     }
 
-    static ReplicaHost freshHost(ContractGroup contract) throws MalformedStateException {
+    static BatchExecutor freshHost(ContractGroup contract) throws MalformedStateException {
         EnvelopeCheck check = new EnvelopeCheck(contract.group.genesis().groupId(), Ed25519.fastest());
-        return new ReplicaHost(contract.group.genesis(), check, List.<Mount>of(Chronicle.MOUNT));
+        return new BatchExecutor(contract.group.genesis(), check, List.<Mount>of(Chronicle.MOUNT));
     }
 
     static String agreedTime(Client client) {

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.Mount;
@@ -55,7 +55,7 @@ class EmbeddedGroupTest {
         try (ReplicaGroup group = Replicas.embedded(1, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {
             Reply reply = client.execute("one");
-            assertTrue(reply.is(HostStatus.MALFORMED_COMMAND));
+            assertTrue(reply.is(CoreStatus.MALFORMED_COMMAND));
             assertEquals("expected a number", reply.text());
         }
     }
@@ -74,7 +74,7 @@ class EmbeddedGroupTest {
         try (ReplicaGroup group = Replicas.embedded(1, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {
             client.execute(Long.toString(Long.MAX_VALUE));
-            assertTrue(client.execute("1").is(HostStatus.SERVICE_FAILED));
+            assertTrue(client.execute("1").is(CoreStatus.SERVICE_FAILED));
             assertEquals(Long.toString(Long.MAX_VALUE), client.execute("0").text());
         }
     }
@@ -123,7 +123,7 @@ class EmbeddedGroupTest {
         try (ReplicaGroup group = Replicas.embedded(1, Mount.of(() -> talkative));
                 Client client = group.client(Identities.generate())) {
             Reply untold = client.execute("1");
-            assertTrue(untold.is(HostStatus.RESULT_TOO_LARGE) && untold.effective());
+            assertTrue(untold.is(CoreStatus.RESULT_TOO_LARGE) && untold.effective());
             assertEquals("2", client.execute("1").text());
         }
     }

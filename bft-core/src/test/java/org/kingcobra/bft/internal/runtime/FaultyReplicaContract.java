@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
@@ -70,7 +70,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
         int liar = replicas() - 1;
         ByteString stranger = Identities.generate().id().key();
         OperationResult again =
-                OperationResult.newBuilder().setStatus(HostStatus.AHEAD.code()).build();
+                OperationResult.newBuilder().setStatus(CoreStatus.AHEAD.code()).build();
         Map<String, FaultyAnswers> lies = Map.of(
                 "no answer", Lies.inEveryReply(liar, leaf -> ByteString.copyFromUtf8("no answer")),
                 "an empty answer", Lies.inEveryReply(liar, leaf -> ByteString.EMPTY),

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
@@ -34,7 +34,7 @@ class GroupClientTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
     private static final ClientOptions OPTIONS = new ClientOptions(2, 4, 1_000, 0, 1_000, 10_000);
 
-    private static final Reply AHEAD = Reply.refused(HostStatus.AHEAD);
+    private static final Reply AHEAD = Reply.refused(CoreStatus.AHEAD);
 
     private final FakeGroup group = new FakeGroup();
     private final Room room = new Room(64 << 20);
@@ -259,7 +259,7 @@ class GroupClientTest {
     void nobodyIsToldThatAnExpiredOperationHadNoEffect() {
         GroupClient client = client(OPTIONS);
         CompletableFuture<Reply> reply = submit(client, 1).get(0);
-        ByteString expired = Replies.reply(ALICE.id(), 1, Reply.refused(HostStatus.EXPIRED));
+        ByteString expired = Replies.reply(ALICE.id(), 1, Reply.refused(CoreStatus.EXPIRED));
         client.receive(1, Replies.signed(1, 1, expired));
         client.receive(2, Replies.signed(2, 1, expired));
         assertInstanceOf(IndeterminateOutcomeException.class, failureOf(reply));
@@ -270,7 +270,7 @@ class GroupClientTest {
     void aForgottenResultIsNoReplyWithAnEmptyOne() {
         GroupClient client = client(OPTIONS);
         CompletableFuture<Reply> reply = submit(client, 1).get(0);
-        ByteString forgotten = Replies.reply(ALICE.id(), 1, Reply.ended(HostStatus.RESULT_FORGOTTEN, ByteString.EMPTY));
+        ByteString forgotten = Replies.reply(ALICE.id(), 1, Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY));
         client.receive(1, Replies.signed(1, 1, forgotten));
         client.receive(2, Replies.signed(2, 1, forgotten));
         assertTrue(assertInstanceOf(ResultForgottenException.class, failureOf(reply))
@@ -315,7 +315,7 @@ class GroupClientTest {
     }
 
     private static void expire(GroupClient client, long operation) {
-        Reply expired = Reply.refused(HostStatus.EXPIRED);
+        Reply expired = Reply.refused(CoreStatus.EXPIRED);
         for (int replica = 1; replica <= 2; replica++) {
             client.receive(replica, Replies.signed(replica, operation, Replies.reply(ALICE.id(), operation, expired)));
         }

@@ -78,7 +78,9 @@ class HistoriesIT {
     }
 
     private List<Optional<Health>> health() {
-        return status().replicas().stream().map(GroupStatus.SeatStatus::health).toList();
+        return status().replicas().stream()
+                .map(GroupStatus.MemberStatus::health)
+                .toList();
     }
 
     @Test
@@ -111,7 +113,7 @@ class HistoriesIT {
         assertTrue(reason.contains(first.toString()) && reason.contains("kingcobra recover"), reason);
         assertEquals(Collections.nCopies(3, "true"), stored(group.folder(0)));
         await(() -> status().replicas().stream()
-                        .flatMap(seat -> seat.report().stream())
+                        .flatMap(replicaId -> replicaId.report().stream())
                         .filter(report -> report.foreignPeers().equals(List.of(0)))
                         .count()
                 >= 2);

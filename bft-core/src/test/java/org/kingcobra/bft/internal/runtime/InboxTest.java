@@ -45,10 +45,10 @@ class InboxTest {
     @Test
     void aReplicaDropsTheWaitingFramesOfAKeyThatHasLostItsSeat() {
         List<ClientId> keys = IntStream.range(0, 4)
-                .mapToObj(seat -> ContractGroup.replica(seat).id())
+                .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
                 .toList();
         Genesis genesis = new Genesis(Identities.nonce(), keys);
-        ReplicaShell.Member member = new ReplicaShell.Member(genesis, 0, ContractGroup.replica(0));
+        ReplicaShell.Self member = new ReplicaShell.Self(genesis, 0, ContractGroup.replica(0));
         SmartReplica replica = new SmartReplica(
                 member,
                 SmartReplica.Setup.embedded(member, List.of(Chronicle.MOUNT), GroupOptions.DEFAULT, Ed25519.fastest()),
@@ -108,9 +108,9 @@ class InboxTest {
         Genesis genesis = new Genesis(
                 Identities.nonce(),
                 IntStream.range(0, 4)
-                        .mapToObj(seat -> ContractGroup.replica(seat).id())
+                        .mapToObj(replicaId -> ContractGroup.replica(replicaId).id())
                         .toList());
-        ReplicaShell.Member member = new ReplicaShell.Member(genesis, 1, ContractGroup.replica(1));
+        ReplicaShell.Self member = new ReplicaShell.Self(genesis, 1, ContractGroup.replica(1));
         int limit = 64 << 10;
         GroupOptions options = GroupOptions.DEFAULT.withSettings(new EngineSettings(60_000, 16, limit));
         SmartReplica replica = new SmartReplica(

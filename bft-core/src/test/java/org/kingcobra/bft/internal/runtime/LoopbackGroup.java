@@ -60,24 +60,24 @@ final class LoopbackGroup implements AutoCloseable {
                 usual.batchEnvelopesMax(),
                 usual.envelopeBytesMax());
         SortedMap<Integer, Address> addresses = new TreeMap<>();
-        IntStream.range(0, n).forEach(seat -> addresses.put(seat, FreeAddresses.next()));
+        IntStream.range(0, n).forEach(replicaId -> addresses.put(replicaId, FreeAddresses.next()));
         Genesis genesis = new Genesis(
                 rules.commitIn(Identities.nonce()),
                 addresses.keySet().stream()
-                        .map(seat -> ContractGroup.replica(seat).id())
+                        .map(replicaId -> ContractGroup.replica(replicaId).id())
                         .toList(),
                 Optional.of(AUTHORITY.id()));
         config = new GroupConfig(
                 genesis, ConfigurationChain.of(genesis), rules, addresses, new TreeMap<>(), new TreeMap<>(), folder);
     }
 
-    static ReplicaOptions options(int seat) {
-        return ReplicaOptions.DEFAULT.withIdentity(ContractGroup.replica(seat));
+    static ReplicaOptions options(int replicaId) {
+        return ReplicaOptions.DEFAULT.withIdentity(ContractGroup.replica(replicaId));
     }
 
-    ReplicaServer join(int seat, ReplicaOptions options) {
-        ReplicaServer server = Replicas.join(config, seat, options, mounts.toArray(Mount[]::new));
-        servers.put(seat, server);
+    ReplicaServer join(int replicaId, ReplicaOptions options) {
+        ReplicaServer server = Replicas.join(config, replicaId, options, mounts.toArray(Mount[]::new));
+        servers.put(replicaId, server);
         opened.add(server::crash);
         return server;
     }
@@ -85,21 +85,24 @@ final class LoopbackGroup implements AutoCloseable {
     /** Starts these replicas, and waits until they are ready. */
     void start(int... seats) throws InterruptedException {
         for (ReplicaServer server : IntStream.of(seats)
-                .mapToObj(seat -> join(
-                        seat, Files.exists(config.keyFile("replica-" + seat)) ? ReplicaOptions.DEFAULT : options(seat)))
+                .mapToObj(replicaId -> join(
+                        replicaId,
+                        Files.exists(config.keyFile("replica-" + replicaId))
+                                ? ReplicaOptions.DEFAULT
+                                : options(replicaId)))
                 .toList()) {
             assertTrue(server.awaitReady(WAIT), "replica " + server.id());
         }
     }
 
-    NetworkReplica server(int seat) {
-        return (NetworkReplica) requireNonNull(servers.get(seat));
+    NetworkReplica server(int replicaId) {
+        return (NetworkReplica) requireNonNull(servers.get(replicaId));
     }
 
-    void wipe(int seat) throws IOException {
-        server(seat).crash();
+    void wipe(int replicaId) throws IOException {
+        server(replicaId).crash();
         MoreFiles.deleteRecursively(
-                GroupFolder.replica(config.keyFolder(), seat), RecursiveDeleteOption.ALLOW_INSECURE);
+                GroupFolder.replica(config.keyFolder(), replicaId), RecursiveDeleteOption.ALLOW_INSECURE);
     }
 
     Client client(Identity identity) {
@@ -132,17 +135,17 @@ final class LoopbackGroup implements AutoCloseable {
         config = recovered;
     }
 
-    Path folder(int seat) {
-        return GroupFolder.replica(config.keyFolder(), seat);
+    Path folder(int replicaId) {
+        return GroupFolder.replica(config.keyFolder(), replicaId);
     }
 
     void crash(int... seats) {
-        IntStream.of(seats).forEach(seat -> server(seat).crash());
+        IntStream.of(seats).forEach(replicaId -> server(replicaId).crash());
     }
 
     /** The chronicle of a replica that has caught up with a client's last answer. */
-    List<String> lines(int seat, long count) {
-        await(() -> server(seat).look(Chronicle.class, Chronicle::lines).size() >= count);
-        return server(seat).look(Chronicle.class, Chronicle::lines);
+    List<String> lines(int replicaId, long count) {
+        await(() -> server(replicaId).look(Chronicle.class, Chronicle::lines).size() >= count);
+        return server(replicaId).look(Chronicle.class, Chronicle::lines);
     }
 }

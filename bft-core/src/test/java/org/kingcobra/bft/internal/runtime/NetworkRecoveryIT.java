@@ -66,7 +66,7 @@ class NetworkRecoveryIT {
             assertEquals(true, group.server(0).endpoint.replica.lookAtNode(ReplicaNode::isLaterIncarnation));
             await(() -> events.equals(List.of("three", "leader lost")));
 
-            IntStream.range(0, 4).forEach(seat -> group.server(seat).crash());
+            IntStream.range(0, 4).forEach(replicaId -> group.server(replicaId).crash());
             CompletableFuture<Reply> pending = client.submit(Chronicle.TAG, Chronicle.line("pending"));
             group.start(0, 1, 3);
             assertEquals("2", pending.join().text());

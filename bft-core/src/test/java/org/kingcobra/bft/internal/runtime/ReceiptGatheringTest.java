@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupOptions;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.Receipt;
@@ -64,7 +64,7 @@ class ReceiptGatheringTest {
                     List.of(query.request(), query.reply(), query.isQuery()));
             assertTrue(verified(client.receipt(Chronicle.TAG, COUNT), genesis)
                     .reply()
-                    .is(HostStatus.MALFORMED_COMMAND));
+                    .is(CoreStatus.MALFORMED_COMMAND));
         }
     }
 

@@ -177,7 +177,8 @@ class RemoteClientIT {
         assertEquals(
                 List.of(2, 0, 2, 1),
                 partial.replicas().stream()
-                        .map(seat -> seat.report()
+                        .map(replicaId -> replicaId
+                                .report()
                                 .map(GroupStatus.SelfReport::formatVersion)
                                 .orElse(0))
                         .toList());

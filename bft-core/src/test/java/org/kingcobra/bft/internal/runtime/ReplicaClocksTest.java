@@ -20,7 +20,7 @@ class ReplicaClocksTest {
     void aTickThatMeetsAClosedGroupSaysNothing() {
         EmbeddedGroup group = (EmbeddedGroup) Replicas.embedded(1, MOUNTS.get(0));
         ReplicaRuntime replica = new ReplicaRuntime(
-                new ReplicaShell.Member(group.genesis(), 0, Identities.generate()),
+                new ReplicaShell.Self(group.genesis(), 0, Identities.generate()),
                 MOUNTS,
                 new DirectLinks(group.genesis()));
         ReplicaClocks clocks = new ReplicaClocks(group, List.of(replica), GroupOptions.DEFAULT);

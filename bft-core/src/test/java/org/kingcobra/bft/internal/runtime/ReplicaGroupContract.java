@@ -23,15 +23,15 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupStoppedException;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.HostCommands;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
 import org.kingcobra.bft.internal.runtime.ContractGroup.Heard;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -231,10 +231,10 @@ public abstract class ReplicaGroupContract extends CallersContract {
             contract.submitToAll(contract.envelope(attacker, Long.MAX_VALUE, Chronicle.line("the last number")));
             assertThrows(IllegalArgumentException.class, () -> client.submit(Chronicle.TAG, tooLarge));
             assertTrue(
-                    client.execute(Chronicle.TAG, ByteString.copyFromUtf8("?")).is(HostStatus.MALFORMED_COMMAND));
+                    client.execute(Chronicle.TAG, ByteString.copyFromUtf8("?")).is(CoreStatus.MALFORMED_COMMAND));
             assertTrue(client.execute(Chronicle.TAG, Chronicle.answerOf(Limits.RESULT_BYTES_MAX + 1))
-                    .is(HostStatus.RESULT_TOO_LARGE));
-            assertTrue(client.execute(77, ByteString.EMPTY).is(HostStatus.UNKNOWN_SERVICE));
+                    .is(CoreStatus.RESULT_TOO_LARGE));
+            assertTrue(client.execute(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
             ByteString large = Chronicle.line("x".repeat(1 << 20));
             assertEquals("0", client.execute(Chronicle.TAG, large).text());
             assertOneHistory(contract, 1);
@@ -249,7 +249,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             assertEquals(
                     "99", client.execute(Chronicle.TAG, Chronicle.calls(99)).text());
             assertEquals(
-                    Reply.refused(HostStatus.SERVICE_FAILED, Error.class.getName()),
+                    Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()),
                     client.execute(Chronicle.TAG, Chronicle.calls(Long.MAX_VALUE)));
             assertEquals(
                     "0",
@@ -298,7 +298,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             contract.group.tellTime();
             ReplicaStatus status = contract.settled().get(0);
             for (int replica : contract.running()) {
-                ReplicaHost fresh = freshHost(contract);
+                BatchExecutor fresh = freshHost(contract);
                 assertNotEquals(status.stateRoots(), fresh.stateRoots());
                 fresh.restore(contract.group.snapshot(replica));
                 assertEquals(status.stateRoots(), fresh.stateRoots());

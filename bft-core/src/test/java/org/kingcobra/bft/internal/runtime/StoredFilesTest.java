@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.backup.GroupRecord;
-import org.kingcobra.bft.internal.execution.HostRules;
-import org.kingcobra.bft.internal.runtime.ReplicaShell.Member;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.runtime.ReplicaShell.Self;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -48,14 +48,14 @@ class StoredFilesTest {
         assertEquals(GENESIS.groupId(), group.genesis().groupId());
         assertEquals(REPLICA.id(), group.identities().get(0).id());
         assertEquals(
-                new HostRules(8, 28, 104_857, 1 << 27, 1 << 16),
+                new ExecutionLimits(8, 28, 104_857, 1 << 27, 1 << 16),
                 GroupRecord.hostRules(
                         GroupFolder.recordAround(folder).orElseThrow().rules()));
     }
 
     @Test
     void aReplicaFindsTheRecordOfItsFirstBoot() throws IOException {
-        try (BootWitness boots = new BootWitness(folder, new Member(GENESIS, 0, REPLICA))) {
+        try (BootWitness boots = new BootWitness(folder, new Self(GENESIS, 0, REPLICA))) {
             assertFalse(boots.isPending());
             assertEquals(
                     "727edcb7cc1d7c8f7250cb7e5796e616961eda57e1147c431c9ebd1750de696b",

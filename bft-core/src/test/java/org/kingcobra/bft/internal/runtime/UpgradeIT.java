@@ -22,10 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
@@ -102,7 +102,7 @@ class UpgradeIT {
                 assertEquals(
                         "MALFORMED_COMMAND, without effect: unknown command",
                         client.execute("price").toString());
-                assertTrue(client.execute(BILLING.tag(), ADD).is(HostStatus.UNKNOWN_SERVICE));
+                assertTrue(client.execute(BILLING.tag(), ADD).is(CoreStatus.UNKNOWN_SERVICE));
                 install(group, replica, NEW, BILLING);
             }
             assertEquals(

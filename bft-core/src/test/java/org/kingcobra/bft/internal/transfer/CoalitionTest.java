@@ -22,7 +22,7 @@ import org.kingcobra.bft.model.Identity;
 /** Two liars among seven replicas, 0 and 5, keep certificates to themselves; 6 takes a state. */
 class CoalitionTest {
     private static final List<Identity> REPLICAS = IntStream.range(0, 7)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     private static final Membership MEMBERSHIP =
             new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());
@@ -33,7 +33,8 @@ class CoalitionTest {
     private static Certificate checkpoint(long sequence) {
         Slot slot = new Slot(0, 0, sequence);
         return Certificate.of(IntStream.range(0, 5)
-                .mapToObj(seat -> MEMBERSHIP.sign(seat, REPLICAS.get(seat), SignedKind.CHECKPOINT, slot, Digest.ZERO))
+                .mapToObj(replicaId ->
+                        MEMBERSHIP.sign(replicaId, REPLICAS.get(replicaId), SignedKind.CHECKPOINT, slot, Digest.ZERO))
                 .toList());
     }
 

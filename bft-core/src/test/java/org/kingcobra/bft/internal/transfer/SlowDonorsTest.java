@@ -32,8 +32,8 @@ class SlowDonorsTest {
     private long delayMicros = 10;
     private long letters;
     private long surveys;
-    private IntPredicate isMute = seat -> false;
-    private IntToLongFunction extraMicros = seat -> 0;
+    private IntPredicate isMute = replicaId -> false;
+    private IntToLongFunction extraMicros = replicaId -> 0;
 
     private static Snapshot ofPieces(int count) {
         return Snapshots.of(
@@ -44,10 +44,10 @@ class SlowDonorsTest {
     }
 
     private void givenBy(int... seats) {
-        for (int seat = 0; seat < 4; seat++) {
-            replicas.add(new StateTransfer(Snapshots.MEMBERSHIP, seat, SETTINGS));
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            replicas.add(new StateTransfer(Snapshots.MEMBERSHIP, replicaId, SETTINGS));
         }
-        IntStream.of(seats).forEach(seat -> replicas.get(seat).keep(LARGE));
+        IntStream.of(seats).forEach(replicaId -> replicas.get(replicaId).keep(LARGE));
     }
 
     private void runUntil(long endMicros) {
@@ -66,17 +66,18 @@ class SlowDonorsTest {
         }
     }
 
-    private void perform(int seat, List<TransferEffect> effects) {
+    private void perform(int replicaId, List<TransferEffect> effects) {
         for (TransferEffect effect : effects) {
             if (effect instanceof TransferEffect.Send send) {
                 surveys += send.to() == 0 && send.message() instanceof AskCheckpoint ? 1 : 0;
-                boolean isLost = isMute.test(seat) && !(send.message() instanceof TransferMessage.NewestCheckpoint);
+                boolean isLost =
+                        isMute.test(replicaId) && !(send.message() instanceof TransferMessage.NewestCheckpoint);
                 if (!isLost) {
                     letters++;
                     boolean isPrompt = send.message() instanceof TransferMessage.NewestCheckpoint;
-                    long extra = isPrompt ? 0 : extraMicros.applyAsLong(seat);
+                    long extra = isPrompt ? 0 : extraMicros.applyAsLong(replicaId);
                     long arrival = nowMicros + delayMicros + extra;
-                    onTheirWay.add(new Letter(arrival, letters, seat, send.to(), send.message()));
+                    onTheirWay.add(new Letter(arrival, letters, replicaId, send.to(), send.message()));
                 }
             } else if (effect instanceof TransferEffect.Install install) {
                 installed = Optional.of(install);
@@ -87,7 +88,7 @@ class SlowDonorsTest {
     @Test
     void aDonorThatGivesNothingOfWhatItNamesHoldsNobodyUpForLong() {
         givenBy(0, 1);
-        isMute = seat -> seat == 0;
+        isMute = replicaId -> replicaId == 0;
         runUntil(3 * SETTINGS.answerMicros());
         assertEquals(
                 Optional.of(LARGE.state()),
@@ -99,7 +100,7 @@ class SlowDonorsTest {
     void aDonorThatAnswersAsLateAsItMayHoldsUpItsShareAlone() {
         givenBy();
         replicas.subList(0, TAKER).forEach(replica -> replica.keep(LARGER));
-        extraMicros = seat -> seat == 0 ? SETTINGS.answerMicros() - 3 * delayMicros : 0;
+        extraMicros = replicaId -> replicaId == 0 ? SETTINGS.answerMicros() - 3 * delayMicros : 0;
         runUntil(5 * SETTINGS.answerMicros());
         assertEquals(
                 Optional.of(LARGER.state()),
@@ -112,10 +113,10 @@ class SlowDonorsTest {
         givenBy();
         replicas.subList(0, TAKER).forEach(replica -> replica.keep(LARGER));
         long[] free = new long[TAKER + 1];
-        extraMicros = seat -> {
-            boolean isSlow = seat < TAKER && (letters < 40 || letters > 600);
-            free[seat] = Math.max(free[seat], nowMicros) + (isSlow ? SETTINGS.answerMicros() * 3 / 5 : 0);
-            return free[seat] - nowMicros;
+        extraMicros = replicaId -> {
+            boolean isSlow = replicaId < TAKER && (letters < 40 || letters > 600);
+            free[replicaId] = Math.max(free[replicaId], nowMicros) + (isSlow ? SETTINGS.answerMicros() * 3 / 5 : 0);
+            return free[replicaId] - nowMicros;
         };
         runUntil(1_000 * SETTINGS.answerMicros());
         assertTrue(installed.isPresent());

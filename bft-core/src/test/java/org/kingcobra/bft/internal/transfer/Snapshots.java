@@ -20,7 +20,7 @@ final class Snapshots {
     static final int CHUNK_BYTES = 4;
     static final TransferSettings SETTINGS = new TransferSettings(CHUNK_BYTES, 1_000, 2);
     static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     static final Membership MEMBERSHIP =
             new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());
@@ -51,9 +51,9 @@ final class Snapshots {
     static Certificate certificate(long membership, long sequence, Digest state, int signers) {
         Slot slot = new Slot(membership, 0, sequence);
         return Certificate.of(IntStream.range(0, signers)
-                .mapToObj(seat -> MEMBERSHIP
+                .mapToObj(replicaId -> MEMBERSHIP
                         .numbered(membership)
-                        .sign(seat, REPLICAS.get(seat), SignedKind.CHECKPOINT, slot, state))
+                        .sign(replicaId, REPLICAS.get(replicaId), SignedKind.CHECKPOINT, slot, state))
                 .toList());
     }
 }

@@ -62,10 +62,10 @@ class StateTransferProperties {
         replicas.clear();
         onTheirWay.clear();
         installed.clear();
-        for (int seat = 0; seat < 4; seat++) {
-            replicas.add(new StateTransfer(Snapshots.MEMBERSHIP, seat, Snapshots.SETTINGS));
-            if (seat != TAKER) {
-                replicas.get(seat).keep(OLD);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            replicas.add(new StateTransfer(Snapshots.MEMBERSHIP, replicaId, Snapshots.SETTINGS));
+            if (replicaId != TAKER) {
+                replicas.get(replicaId).keep(OLD);
             }
         }
     }
@@ -81,7 +81,7 @@ class StateTransferProperties {
         }
     }
 
-    private void perform(int seat, List<TransferEffect> effects) {
+    private void perform(int replicaId, List<TransferEffect> effects) {
         effects.forEach(effect -> effect.visit(new TransferEffect.Visitor() {
             @Override
             public void warn(TransferEffect.Warn effect) {
@@ -90,8 +90,8 @@ class StateTransferProperties {
 
             @Override
             public void send(TransferEffect.Send effect) {
-                TransferMessage message = seat == liar ? falsified(effect.message()) : effect.message();
-                onTheirWay.add(new Letter(seat, effect.to(), message));
+                TransferMessage message = replicaId == liar ? falsified(effect.message()) : effect.message();
+                onTheirWay.add(new Letter(replicaId, effect.to(), message));
             }
 
             @Override

@@ -65,8 +65,8 @@ class StateTransferTest extends TakingReplica {
         Digest state = NEW.manifest().digest();
         Slot slot = new Slot(0, 0, 16);
         Certificate writes = Certificate.of(List.of(0, 1, 2).stream()
-                .map(seat ->
-                        Snapshots.MEMBERSHIP.sign(seat, Snapshots.REPLICAS.get(seat), SignedKind.WRITE, slot, state))
+                .map(replicaId -> Snapshots.MEMBERSHIP.sign(
+                        replicaId, Snapshots.REPLICAS.get(replicaId), SignedKind.WRITE, slot, state))
                 .toList());
         Certificate renamed = new Certificate(
                 SignedKind.CHECKPOINT,

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -67,7 +67,7 @@ final class CallText {
 
     /** The request as a record, in JSON. Bytes that the service could not read have no such form. */
     Optional<String> requestRecord() {
-        return reply.is(HostStatus.MALFORMED_COMMAND)
+        return reply.is(CoreStatus.MALFORMED_COMMAND)
                 ? Optional.empty()
                 : named.flatMap(typed -> decoded(typed.body(), ApiSchema.Entry::type));
     }

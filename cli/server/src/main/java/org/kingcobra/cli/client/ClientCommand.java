@@ -47,7 +47,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "client", modelTransformer = ClientCommand.VerbList.class,
+        name = "client",
+        modelTransformer = ClientCommand.VerbList.class,
         description = "Sends one command to a running group.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nCommands:%n")
@@ -295,7 +296,9 @@ public final class ClientCommand implements Callable<Integer> {
     }
 
     /** Lists the verbs at the end of the help. */
-static final class VerbList implements IModelTransformer { @Override public CommandSpec transform(CommandSpec command) {
+    static final class VerbList implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec command) {
             Stream<String> key = Stream.of(
                     Strings.padEnd("  sell TYPE PRICE SECONDS PROG...", 35, ' ')
                             + "answer orders with a program, and contest disputes",
@@ -307,5 +310,7 @@ static final class VerbList implements IModelTransformer { @Override public Comm
             command.usageMessage()
                     .footer(Stream.concat(Arrays.stream(Verb.values()).map(Verb::help), key)
                             .toArray(String[]::new));
-            return command; } }
+            return command;
+        }
+    }
 }

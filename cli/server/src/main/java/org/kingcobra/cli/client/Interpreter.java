@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -171,7 +171,7 @@ final class Interpreter {
     static String reason(Reply reply) {
         String name = reply.statusName();
         String text = reply.result().isValidUtf8() ? reply.text() : "";
-        boolean isNamed = reply.status() == HostStatus.REFUSED.code(); // Its text is "NAME" or "NAME: explanation".
+        boolean isNamed = reply.status() == CoreStatus.REFUSED.code(); // Its text is "NAME" or "NAME: explanation".
         return reason(name, isNamed ? text.substring(Math.min(text.length(), name.length() + 2)) : text);
     }
 

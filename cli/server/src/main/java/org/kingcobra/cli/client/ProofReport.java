@@ -116,7 +116,7 @@ final class ProofReport {
 
     private void explain(List<Proven.Culprit> culprits) {
         for (Proven.Culprit culprit : culprits) {
-            proves.add("Replica " + culprit.seat() + " (key " + AddressBook.hex(culprit.key()) + ") is faulty: it "
+            proves.add("Replica " + culprit.replicaId() + " (key " + AddressBook.hex(culprit.key()) + ") is faulty: it "
                     + offence(culprit) + ".");
         }
         limits.add("It shows no intent. A bug, a restored disk or a stolen key leaves the same evidence.");
@@ -151,7 +151,7 @@ final class ProofReport {
 
     private static String seats(Proven.Signers signers, List<ClientId> keys) {
         return keys.stream()
-                .map(signers.configuration()::seatOf)
+                .map(signers.configuration()::replicaIdOf)
                 .sorted()
                 .map(String::valueOf)
                 .collect(Collectors.joining(", "));
@@ -223,7 +223,7 @@ final class ProofReport {
         json.writeArrayFieldStart("culprits");
         for (Proven.Culprit culprit : culprits) {
             json.writeStartObject();
-            json.writeNumberField("replica", culprit.seat());
+            json.writeNumberField("replica", culprit.replicaId());
             json.writeStringField("key", AddressBook.hex(culprit.key()));
             json.writeStringField("offence", culprit.kind().name());
             json.writeNumberField("sequence", culprit.sequence());

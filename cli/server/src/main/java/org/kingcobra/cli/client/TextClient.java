@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -190,14 +190,14 @@ final class TextClient {
         }
         String ascii = CharMatcher.ascii().negate().replaceFrom(refusal.toString(), '?');
         String note = Ascii.truncate(ascii, IdempotencyService.OUTCOME_BYTES_MAX, "...");
-        RecordRefusal command = new RecordRefusal(key.get(), note, Reply.refused(HostStatus.REFUSED));
+        RecordRefusal command = new RecordRefusal(key.get(), note, Reply.refused(CoreStatus.REFUSED));
         Reply reply = client.execute(NamedRequest.TAG, NamedRequest.payloadOf(command));
         return NamedRequest.answer(command, reply)
                 .value()
                 .map(outcome -> describe(verb, outcome))
                 .or(() -> aboutTheId(reply))
                 .orElse(
-                        reply.is(HostStatus.UNKNOWN_REQUEST)
+                        reply.is(CoreStatus.UNKNOWN_REQUEST)
                                 ? new TextReply(Kind.INVALID, "request ids need a group that mounts IdempotencyService")
                                 : new TextReply(
                                         Kind.UNKNOWN, "the outcome could not be recorded: " + reply.statusName()));

@@ -229,7 +229,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
         }
         GroupStatus status = Clients.status(group.load(), STATUS_TIMEOUT);
         List<Integer> tags = status.replicas().stream()
-                .flatMap(seat -> seat.report().stream())
+                .flatMap(replicaId -> replicaId.report().stream())
                 .flatMap(report -> report.services().stream()
                         .filter(each -> each.name().equals(service))
                         .limit(1))
@@ -261,7 +261,8 @@ public final class ReconfigureCommand implements Callable<Integer> {
     private String free(int id, String address) throws UsageException {
         GroupConfig config = group.load();
         Map<Integer, Address> seated = Maps.filterKeys(
-                config.addresses(), seat -> config.chain().newest().holder(seat).isPresent());
+                config.addresses(),
+                replicaId -> config.chain().newest().holder(replicaId).isPresent());
         var unused =
                 GroupFileOptions.checked(() -> config.withAddresses(seated).withAddress(id, Address.parse(address)));
         return address;
@@ -305,16 +306,16 @@ public final class ReconfigureCommand implements Callable<Integer> {
         try {
             GroupConfig config = GroupConfig.load(group.file());
             Map<Integer, Address> addresses = new TreeMap<>(config.addresses());
-            addresses.keySet().retainAll(changed.seats().keySet());
-            changed.seats().forEach((seat, holder) -> {
+            addresses.keySet().retainAll(changed.members().keySet());
+            changed.members().forEach((replicaId, holder) -> {
                 if (!holder.address().isEmpty()) {
-                    addresses.put(seat, Address.parse(holder.address()));
+                    addresses.put(replicaId, Address.parse(holder.address()));
                 }
             });
             // A replica that was just removed still serves its peers, and may have to start again.
-            config.addresses().forEach((seat, address) -> {
-                if (config.chain().newest().holder(seat).isPresent() && !addresses.containsValue(address)) {
-                    addresses.putIfAbsent(seat, address);
+            config.addresses().forEach((replicaId, address) -> {
+                if (config.chain().newest().holder(replicaId).isPresent() && !addresses.containsValue(address)) {
+                    addresses.putIfAbsent(replicaId, address);
                 }
             });
             GroupConfig moved = config.withAddresses(addresses);

@@ -148,7 +148,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private static boolean isRunning(GroupConfig group) {
         return Clients.status(group, Duration.ofSeconds(2)).replicas().stream()
-                .anyMatch(seat -> seat.report().isPresent());
+                .anyMatch(replicaId -> replicaId.report().isPresent());
     }
 
     private void print(

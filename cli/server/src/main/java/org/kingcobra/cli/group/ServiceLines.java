@@ -21,18 +21,20 @@ final class ServiceLines {
 
     /** One line a service. Services whose only version is in force at every replica that answered share a line. */
     static String of(GroupStatus status) {
-        SortedMap<Integer, List<ServiceStatus>> bySeat = new TreeMap<>();
-        status.replicas().forEach(seat -> seat.report().ifPresent(report -> bySeat.put(seat.id(), report.services())));
-        return of(bySeat);
+        SortedMap<Integer, List<ServiceStatus>> byReplica = new TreeMap<>();
+        status.replicas()
+                .forEach(replicaId ->
+                        replicaId.report().ifPresent(report -> byReplica.put(replicaId.id(), report.services())));
+        return of(byReplica);
     }
 
-    static String of(SortedMap<Integer, List<ServiceStatus>> bySeat) {
+    static String of(SortedMap<Integer, List<ServiceStatus>> byReplica) {
         List<Integer> answering = List.copyOf(
-                Maps.filterValues(bySeat, services -> !services.isEmpty()).keySet());
+                Maps.filterValues(byReplica, services -> !services.isEmpty()).keySet());
         Map<String, Map<Integer, ServiceStatus>> byName = new TreeMap<>();
-        bySeat.forEach((seat, services) ->
+        byReplica.forEach((replicaId, services) ->
                 services.forEach(service -> byName.computeIfAbsent(service.name(), unused -> new TreeMap<>())
-                        .put(seat, service)));
+                        .put(replicaId, service)));
         List<String> settled = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         byName.forEach((name, reports) -> {
@@ -72,7 +74,8 @@ final class ServiceLines {
 
     private static String runnable(Map<Integer, ServiceStatus> reports, List<Integer> answering) {
         return answering.stream()
-                .map(seat -> seat + " runs " + (reports.containsKey(seat) ? range(reports.get(seat)) : "none"))
+                .map(replicaId -> replicaId + " runs "
+                        + (reports.containsKey(replicaId) ? range(reports.get(replicaId)) : "none"))
                 .collect(joining(", ", "replica ", ""));
     }
 

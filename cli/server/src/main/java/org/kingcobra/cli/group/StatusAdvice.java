@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.GroupStatus.SeatStatus;
+import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.model.Digest;
@@ -30,18 +30,18 @@ final class StatusAdvice {
         compareHistories(history);
         compareHeads();
         for (Health health : Health.values()) {
-            List<Integer> ids = ids(seat -> seat.health().equals(Optional.of(health)));
+            List<Integer> ids = ids(replicaId -> replicaId.health().equals(Optional.of(health)));
             if (!ids.isEmpty()) {
                 remedy(health).ifPresent(remedy -> findings.add(name(ids) + ": " + remedy));
             }
         }
-        List<Integer> foreign = ids(seat -> seat.problem().contains("expected a certificate of group"));
+        List<Integer> foreign = ids(replicaId -> replicaId.problem().contains("expected a certificate of group"));
         if (!foreign.isEmpty()) {
             findings.add(
                     name(foreign)
                             + ": another group answers there. After a recovery, stop the old group, and use the new group.yaml.");
         }
-        List<Integer> down = ids(seat -> seat.health().isEmpty() && !foreign.contains(seat.id()));
+        List<Integer> down = ids(replicaId -> replicaId.health().isEmpty() && !foreign.contains(replicaId.id()));
         if (!down.isEmpty()) {
             findings.add(
                     name(down)
@@ -49,11 +49,12 @@ final class StatusAdvice {
         }
         status.replicas()
                 .forEach(
-                        seat -> seat.report()
+                        replicaId -> replicaId
+                                .report()
                                 .filter(report -> report.damagedFiles() > 0)
                                 .ifPresent(
                                         report -> hints.add(
-                                                "replica " + seat.id() + ": damaged files found since its start: "
+                                                "replica " + replicaId.id() + ": damaged files found since its start: "
                                                         + report.damagedFiles()
                                                         + ". Its log names them. Check its disk, unless it was started on a copy of its folder.")));
         if (history.isEmpty() && findings.isEmpty()) {
@@ -79,16 +80,18 @@ final class StatusAdvice {
 
     /** A replica that has lost its votes is seated again by a quorum of the others, so too many of them wait for ever. */
     private void lostVotes() {
-        List<Integer> lost = ids(seat -> seat.votes() && seat.health().equals(Optional.of(Health.NOT_VOTING)));
+        List<Integer> lost =
+                ids(replicaId -> replicaId.votes() && replicaId.health().equals(Optional.of(Health.NOT_VOTING)));
         if (lost.size() > status.size().n() - status.size().quorum()) {
             String furthest = status.replicas().stream()
-                    .filter(seat -> !lost.contains(seat.id())
-                            && seat.report()
+                    .filter(replicaId -> !lost.contains(replicaId.id())
+                            && replicaId
+                                    .report()
                                     .filter(report -> report.sequence() > 0)
                                     .isPresent())
                     .max(Comparator.comparingLong(
-                            seat -> seat.report().orElseThrow().sequence()))
-                    .map(seat -> "the folder of replica " + seat.id())
+                            replicaId -> replicaId.report().orElseThrow().sequence()))
+                    .map(replicaId -> "the folder of replica " + replicaId.id())
                     .orElse("any folder that holds a log");
             findings.add("The group cannot go on: " + name(lost)
                     + " have lost their votes, and no quorum is left to take them back."
@@ -102,14 +105,15 @@ final class StatusAdvice {
         ListMultimap<Digest, Integer> byHistory =
                 MultimapBuilder.treeKeys().arrayListValues().build();
         status.replicas()
-                .forEach(seat -> seat.report()
+                .forEach(replicaId -> replicaId
+                        .report()
                         .flatMap(SelfReport::history)
-                        .ifPresent(history -> byHistory.put(history, seat.id())));
-        List<Integer> absent = ids(seat -> seat.report().isEmpty()
+                        .ifPresent(history -> byHistory.put(history, replicaId.id())));
+        List<Integer> absent = ids(replicaId -> replicaId.report().isEmpty()
                 && ids(peer -> peer.votes()
                                         && peer.report()
                                                 .filter(report ->
-                                                        report.foreignPeers().contains(seat.id()))
+                                                        report.foreignPeers().contains(replicaId.id()))
                                                 .isPresent())
                                 .size()
                         > status.size().f());
@@ -131,15 +135,17 @@ final class StatusAdvice {
     }
 
     private void compareHeads() {
-        for (SeatStatus seat : status.replicas()) {
-            List<Integer> others = seat.report()
+        for (MemberStatus replicaId : status.replicas()) {
+            List<Integer> others = replicaId
+                    .report()
                     .map(own -> ids(other -> other.report()
                             .filter(report -> contradict(own, report))
                             .isPresent()))
                     .orElse(List.of());
             if (!others.isEmpty()) {
                 findings.add("The chain heads differ at batch "
-                        + seat.report().orElseThrow().sequence() + ": replica " + seat.id() + " has other results than "
+                        + replicaId.report().orElseThrow().sequence() + ": replica " + replicaId.id()
+                        + " has other results than "
                         + name(others) + ". Compare their releases and their services' code.");
                 return;
             }
@@ -178,8 +184,8 @@ final class StatusAdvice {
                 });
     }
 
-    private List<Integer> ids(Predicate<SeatStatus> which) {
-        return status.replicas().stream().filter(which).map(SeatStatus::id).toList();
+    private List<Integer> ids(Predicate<MemberStatus> which) {
+        return status.replicas().stream().filter(which).map(MemberStatus::id).toList();
     }
 
     private static String name(Collection<Integer> ids) {

@@ -65,11 +65,11 @@ public final class StatusCommand implements Callable<Integer> {
         StatusAdvice advice = new StatusAdvice(status, config.history());
         Stream.concat(notes.stream(), advice.lines().stream()).forEach(line -> out.print(SafeText.line(line) + "\n"));
         long ready = status.replicas().stream()
-                .filter(GroupStatus.SeatStatus::isReady)
+                .filter(GroupStatus.MemberStatus::isReady)
                 .count();
         int tolerated = status.faultsStillTolerated();
         long convictedAndReady = status.replicas().stream()
-                .filter(seat -> seat.isReady() && convicted.contains(seat.id()))
+                .filter(replicaId -> replicaId.isReady() && convicted.contains(replicaId.id()))
                 .count();
         out.print(ready + " of " + status.replicas().size() + " ready; "
                 + (tolerated < 0
@@ -105,7 +105,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static void printTable(PrintWriter out, GroupStatus status, List<Integer> convicted) {
         int width = status.replicas().stream()
-                .mapToInt(seat -> seat.address().length())
+                .mapToInt(replicaId -> replicaId.address().length())
                 .reduce("address".length(), Math::max);
         out.print(row(
                 "id",
@@ -113,20 +113,21 @@ public final class StatusCommand implements Callable<Integer> {
                 "key",
                 "state",
                 "     batch  chain     history   links  format  certificate until"));
-        for (GroupStatus.SeatStatus seat : status.replicas()) {
-            String state = seat.health()
+        for (GroupStatus.MemberStatus replicaId : status.replicas()) {
+            String state = replicaId
+                            .health()
                             .map(health -> health.name().toLowerCase(Locale.ROOT))
                             .orElse("down")
-                    + (status.leader().orElse(-1) == seat.id() ? ", leader" : "")
-                    + (seat.isStandby() ? ", standby" : "")
-                    + (seat.votes() || seat.isStandby() ? "" : ", learner")
-                    + (convicted.contains(seat.id()) ? ", convicted" : "");
+                    + (status.leader().orElse(-1) == replicaId.id() ? ", leader" : "")
+                    + (replicaId.isStandby() ? ", standby" : "")
+                    + (replicaId.votes() || replicaId.isStandby() ? "" : ", learner")
+                    + (convicted.contains(replicaId.id()) ? ", convicted" : "");
             out.print(row(
-                    Integer.toString(seat.id()),
-                    Strings.padEnd(seat.address(), width, ' '),
-                    seat.key().abbreviated(),
+                    Integer.toString(replicaId.id()),
+                    Strings.padEnd(replicaId.address(), width, ' '),
+                    replicaId.key().abbreviated(),
                     state,
-                    seat.report().map(StatusCommand::details).orElse(seat.problem())));
+                    replicaId.report().map(StatusCommand::details).orElse(replicaId.problem())));
         }
     }
 

@@ -14,8 +14,8 @@ class ServiceLinesTest {
     private static final ServiceStatus NEW_SHOP = new ServiceStatus(2, "shop", 1, 2, 1, 2, List.of(2, 3));
     private static final ServiceStatus BILLING = new ServiceStatus(3, "billing", 1, 1, 0, 0, List.of(2, 3));
 
-    private static List<String> lines(Map<Integer, List<ServiceStatus>> bySeat) {
-        return ServiceLines.of(new TreeMap<>(bySeat)).lines().toList();
+    private static List<String> lines(Map<Integer, List<ServiceStatus>> byReplica) {
+        return ServiceLines.of(new TreeMap<>(byReplica)).lines().toList();
     }
 
     @Test

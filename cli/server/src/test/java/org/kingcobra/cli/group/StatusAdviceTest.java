@@ -19,7 +19,7 @@ class StatusAdviceTest {
     private static final Digest ONE = Digest.of(new byte[] {1});
     private static final Digest OTHER = Digest.of(new byte[] {2});
 
-    private final List<GroupStatus.SeatStatus> replicas = new ArrayList<>();
+    private final List<GroupStatus.MemberStatus> replicas = new ArrayList<>();
 
     private void add(int count, Health health, Digest history, Digest head, Integer... foreignPeers) {
         for (int i = 0; i < count; i++) {
@@ -40,7 +40,7 @@ class StatusAdviceTest {
     }
 
     private void add(Optional<Health> health, Optional<GroupStatus.SelfReport> report) {
-        replicas.add(new GroupStatus.SeatStatus(
+        replicas.add(new GroupStatus.MemberStatus(
                 replicas.size(), Identities.generate().id(), "host:1", true, false, health, report, ""));
     }
 

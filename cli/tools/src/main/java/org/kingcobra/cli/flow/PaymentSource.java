@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.backup.StoredGroup;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -209,7 +209,7 @@ final class PaymentSource {
         if (ledger == null) {
             throw new IOException("expected a group with a ledger");
         }
-        ReplicaHost host =
+        BatchExecutor host =
                 (all.isPresent() ? group.restore(all.get()) : group.restoreCheckpoint(List.of(ledger))).host();
         if (host.sequence() < group.sequence()) {
             warn("read up to batch " + host.sequence() + " of " + group.sequence()

@@ -104,19 +104,20 @@ public class StoredGroupIT {
             IntStream.range(0, 300)
                     .forEach(i -> mint.mint(1, 1_100, ALICE).join().orThrow());
         }
-        for (int seat = 0; seat < 3; seat++) {
-            Path file = onlyArchiveFile(seat);
+        for (int replicaId = 0; replicaId < 3; replicaId++) {
+            Path file = onlyArchiveFile(replicaId);
             byte[] bytes = Files.readAllBytes(file);
             bytes[bytes.length - 9] ^= 1;
-            Files.write(file, seat == 1 ? new byte[0] : bytes);
+            Files.write(file, replicaId == 1 ? new byte[0] : bytes);
         }
 
         FlowCommandTest.assertHas(
                 CommandRun.of("flow", "--json", "--input", folder.toString()), "volume:330000,", "inputWarnings:0,");
     }
 
-    private Path onlyArchiveFile(int seat) throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve("replica-" + seat).resolve("archive"))) {
+    private Path onlyArchiveFile(int replicaId) throws IOException {
+        try (Stream<Path> files =
+                Files.walk(folder.resolve("replica-" + replicaId).resolve("archive"))) {
             return files.filter(Files::isRegularFile).collect(MoreCollectors.onlyElement());
         }
     }

@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.Digest;
  * STATUS, FETCH and DECIDED: a replica gets what it has missed, so no message has to arrive at the first try (rules 7
  * and 8). Source: Castro and Liskov, TOCS 2002, retransmission. Whole states have a protocol of their own.
  */
-final class Fetching {
+final class Retransmission {
 
     /** The most decisions in one answer. A peer catches up only if that exceeds what the group decides in a status period. */
     private static final int DECISIONS_PER_ANSWER = 512;
@@ -42,7 +42,7 @@ final class Fetching {
      */
     private record Pushed(long upTo, long sinceMicros, boolean isPart, long share) {}
 
-    Fetching(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints) {
+    Retransmission(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints) {
         this.state = state;
         this.leaderChange = leaderChange;
         this.checkpoints = checkpoints;

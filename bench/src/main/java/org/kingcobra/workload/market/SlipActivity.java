@@ -17,7 +17,7 @@ import org.kingcobra.workload.market.Participant.Place;
  * Payment slips. Each step is one of its own, so that payer and receiver crash between any two: coins are set aside, the slip is signed,
  * handed over, and brought to the ledger, perhaps late or twice. A cheat sets nothing aside and promises one coin to everybody.
  */
-final class Promising implements Activity {
+final class SlipActivity implements Activity {
     private static final int READINGS_MAX = 4;
 
     private final Place place;
@@ -27,7 +27,7 @@ final class Promising implements Activity {
     private final ArrayDeque<BlankSlip> blank = new ArrayDeque<>();
     private final ArrayDeque<PaymentSlip> signed = new ArrayDeque<>();
 
-    Promising(Place place, Client client, RandomStream random, Paying paying) {
+    SlipActivity(Place place, Client client, RandomStream random, Paying paying) {
         this.place = place;
         this.random = random;
         this.purse = new MacClient(client);

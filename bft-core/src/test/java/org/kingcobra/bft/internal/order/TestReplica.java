@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /** Four replicas' keys, and one of the replicas, which is told by hand what the others say. */
-final class Scene {
+final class TestReplica {
     /** A thousandth of the leader timeout, as in production. */
     private static final long LAST_VOTE_WAIT_MICROS = 1;
 
@@ -25,7 +25,7 @@ final class Scene {
             .with(new OrderSettings.Shortcuts(
                     LAST_VOTE_WAIT_MICROS, OrderSettings.Shortcuts.USUAL.inlineBytesMax(), true));
     static final List<Identity> KEYS = IntStream.range(0, 4)
-            .mapToObj(seat -> Identities.wellKnown("replica " + seat))
+            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();
     static final Membership MEMBERSHIP =
             new Membership(Digest.ZERO, 0, KEYS.stream().map(Identity::id).toList(), Ed25519.fastest());
@@ -39,11 +39,11 @@ final class Scene {
 
     int signatureChecks;
 
-    Scene(int me, Incarnation incarnation, OrderSettings settings) {
+    TestReplica(int me, Incarnation incarnation, OrderSettings settings) {
         this(me, incarnation, settings, new Trust());
     }
 
-    Scene(int me, Incarnation incarnation, OrderSettings settings, Trust validation) {
+    TestReplica(int me, Incarnation incarnation, OrderSettings settings, Trust validation) {
         this.validation = validation;
         this.me = me;
         Membership counting = new Membership(
@@ -54,12 +54,12 @@ final class Scene {
         this.replica = new OrderingReplica(new Replica(counting, me, KEYS.get(me)), settings, validation, incarnation);
     }
 
-    static Scene of(int me) {
+    static TestReplica of(int me) {
         return of(me, Incarnation.first(4));
     }
 
-    static Scene of(int me, Incarnation incarnation) {
-        return new Scene(me, incarnation, SETTINGS);
+    static TestReplica of(int me, Incarnation incarnation) {
+        return new TestReplica(me, incarnation, SETTINGS);
     }
 
     static Batch batch(String... envelopes) {

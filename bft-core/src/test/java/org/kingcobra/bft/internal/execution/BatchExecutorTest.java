@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.DomainEvent;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -33,7 +33,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-class ReplicaHostTest {
+class BatchExecutorTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
 
     private final ServiceHarness harness = ServiceHarness.with(Notes.MOUNT, Censor.MOUNT);
@@ -53,14 +53,14 @@ class ReplicaHostTest {
     @Test
     void anotherOperationUnderAUsedNumberIsAConflictAndNeverGetsTheCachedReply() {
         harness.order(envelope(1, 1, "buy milk"));
-        assertTrue(harness.order(envelope(1, 1, "buy beer")).get(0).is(HostStatus.CONFLICT));
+        assertTrue(harness.order(envelope(1, 1, "buy beer")).get(0).is(CoreStatus.CONFLICT));
     }
 
     @Test
     void belowTheRaisedFloorAnOperationIsExpired() {
         harness.order(envelope(1, 1, "buy milk"));
         harness.order(envelope(2, 2, "buy eggs"));
-        assertTrue(harness.order(envelope(1, 1, "buy milk")).get(0).is(HostStatus.EXPIRED));
+        assertTrue(harness.order(envelope(1, 1, "buy milk")).get(0).is(CoreStatus.EXPIRED));
     }
 
     @Test
@@ -77,7 +77,7 @@ class ReplicaHostTest {
         int fit = Limits.ENVELOPE_RESULT_BYTES_MAX / Limits.RESULT_BYTES_MAX;
         List<Reply> replies = harness.order(envelope(1, 1, nCopies(fit + 2, "long")));
         assertTrue(replies.subList(0, fit).stream().allMatch(Reply::isDone));
-        assertTrue(replies.subList(fit, fit + 2).stream().allMatch(reply -> reply.is(HostStatus.AHEAD)));
+        assertTrue(replies.subList(fit, fit + 2).stream().allMatch(reply -> reply.is(CoreStatus.AHEAD)));
         assertTrue(harness.order(envelope(fit + 1L, fit + 1L, "long", "long")).stream()
                 .allMatch(Reply::isDone));
     }
@@ -88,7 +88,7 @@ class ReplicaHostTest {
         List<Reply> replies = harness.orderTogether(Collections.nCopies(20, envelope));
         int answered = 4 * (Limits.BATCH_ANSWER_BYTES_MAX / Limits.ENVELOPE_RESULT_BYTES_MAX);
         assertTrue(replies.subList(0, answered).stream().allMatch(Reply::isDone));
-        assertTrue(replies.subList(answered, 80).stream().allMatch(reply -> reply.is(HostStatus.AHEAD)));
+        assertTrue(replies.subList(answered, 80).stream().allMatch(reply -> reply.is(CoreStatus.AHEAD)));
     }
 
     /** Else few bytes of commands could fill the memory of all replicas. */
@@ -97,7 +97,7 @@ class ReplicaHostTest {
         int published = Limits.BATCH_ANSWER_BYTES_MAX / (2 * Limits.RESULT_BYTES_MAX);
         List<Reply> replies = harness.order(envelope(1, 1, nCopies(published + 1, "news")));
         assertTrue(replies.subList(0, published).stream().allMatch(Reply::isDone));
-        assertTrue(replies.get(published).is(HostStatus.AHEAD));
+        assertTrue(replies.get(published).is(CoreStatus.AHEAD));
         assertTrue(harness.order(envelope(published + 1L, 1, "news")).get(0).isDone());
     }
 
@@ -105,7 +105,7 @@ class ReplicaHostTest {
     void aServiceThatFailsWhenTimeAdvancesKeepsNeitherTheClockNorOthersFromGoingOn() {
         harness.expectingFailures().execute(ALICE, Notes.TAG, text("fail at 1000"));
         Reply reading = harness.advanceTo(1_000);
-        assertTrue(reading.effective() && reading.is(HostStatus.SERVICE_FAILED));
+        assertTrue(reading.effective() && reading.is(CoreStatus.SERVICE_FAILED));
         assertEquals(1_000, harness.agreedTimeMicros());
         assertEquals("0", harness.execute(ALICE, Notes.TAG, text("time")).text());
         assertEquals(1_000, harness.service(Censor.class).heardMicros.get());
@@ -175,13 +175,13 @@ class ReplicaHostTest {
 
     @Test
     void anUnknownServiceIsRefused() {
-        assertTrue(harness.execute(ALICE, 77, text("?")).is(HostStatus.UNKNOWN_SERVICE));
+        assertTrue(harness.execute(ALICE, 77, text("?")).is(CoreStatus.UNKNOWN_SERVICE));
     }
 
     @Test
     void onlyAReplicaCanTellTheTimeAndItNeverGoesBack() {
         assertTrue(harness.execute(ALICE, HostCommands.TAG, HostCommands.clockReading(5))
-                .is(HostStatus.NOT_A_REPLICA));
+                .is(CoreStatus.NOT_A_REPLICA));
         harness.advanceTo(1_000);
         assertEquals(1_000, harness.agreedTimeMicros());
         assertTrue(harness.advanceTo(999).isDone());
@@ -196,7 +196,7 @@ class ReplicaHostTest {
         ByteString early = signer.sign(1, 1, List.of(reading(9_999)));
         ByteString late = signer.sign(2, 1, List.of(reading(1_000)));
         assertTrue(harness.order(late).get(0).isDone());
-        assertTrue(harness.order(early).get(0).is(HostStatus.STALE_CLOCK_READING));
+        assertTrue(harness.order(early).get(0).is(CoreStatus.STALE_CLOCK_READING));
         assertEquals(1_000, harness.agreedTimeMicros());
     }
 

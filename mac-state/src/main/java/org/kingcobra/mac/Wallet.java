@@ -32,13 +32,13 @@ import org.kingcobra.mac.wire.PurseEntry;
  * finishes it ({@link MacClient#settle}) instead of paying twice. Several devices of one owner each have a purse of their own. If two pay
  * with one coin, the ledger refuses the second, and that is all. Safe to use from any thread.
  */
-public final class Purse {
+public final class Wallet {
     /** Bytes of answered commands that the memory may hold. */
     private static final int ANSWERED_BYTES_MAX = 1 << 20;
     /** What an entry takes beside its command and its coins, rounded up. */
     private static final int ENTRY_BYTES = 96;
 
-    private static final ConcurrentMap<Client, Purse> PURSES =
+    private static final ConcurrentMap<Client, Wallet> PURSES =
             new MapMaker().weakKeys().makeMap();
 
     private final ClientMemory memory;
@@ -55,7 +55,7 @@ public final class Purse {
     private long lastNumber;
     private long answeredBytes;
 
-    private Purse(Client client, ClientMemory memory) {
+    private Wallet(Client client, ClientMemory memory) {
         this.memory = memory;
         this.owner = client.groupId().bytes().concat(client.id().key());
         for (ByteString bytes : memory.read()) {
@@ -88,8 +88,8 @@ public final class Purse {
     }
 
     /** The client's purse. One that is not {@link #open opened} forgets with its program. */
-    public static Purse of(Client client) {
-        return PURSES.computeIfAbsent(client, opener -> new Purse(client, ClientMemory.NONE));
+    public static Wallet of(Client client) {
+        return PURSES.computeIfAbsent(client, opener -> new Wallet(client, ClientMemory.NONE));
     }
 
     /**
@@ -99,8 +99,8 @@ public final class Purse {
      * @throws IllegalStateException if the memory belongs to another client or group; nothing is sent, and the memory stays as it is. Or
      *     if the client has a purse already: open it before anything else pays
      */
-    public static Purse open(Client client, ClientMemory memory) {
-        Purse purse = new Purse(client, memory);
+    public static Wallet open(Client client, ClientMemory memory) {
+        Wallet purse = new Wallet(client, memory);
         checkState(PURSES.putIfAbsent(client, purse) == null, "expected a client that has no purse yet");
         return purse;
     }

@@ -25,7 +25,7 @@ import org.kingcobra.sim.kernel.SimNetwork.Reachability;
 import org.kingcobra.testing.ShareOfTries;
 
 /** A group on which an attack is played, and what must hold after any: the same whatever the attack. */
-public final class Stage {
+public final class TestCluster {
     public static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(4, 8)
             .withDeferralBytesMax(0)
@@ -41,7 +41,7 @@ public final class Stage {
     private static final long STEP_MICROS = 10_000;
 
     private final SimGroup group;
-    private final ByzantineSeats byzantine;
+    private final ByzantineReplicas byzantine;
     private final RunChecks checks;
     private final int replicas;
     private final NumberedOperations requested;
@@ -60,11 +60,11 @@ public final class Stage {
         }
     }
 
-    public Stage(long seed, Size size) {
+    public TestCluster(long seed, Size size) {
         this(seed, size, SETTINGS);
     }
 
-    public Stage(long seed, Size size, OrderSettings settings) {
+    public TestCluster(long seed, Size size, OrderSettings settings) {
         replicas = size.replicas();
         requested = new NumberedOperations(replicas, size.clients(), size.operations());
         group = new SimGroup(seed, new SimGroup.Shape(replicas, requested, ClientPace.of(0, settings), settings));
@@ -73,129 +73,129 @@ public final class Stage {
         group.observe(said);
         group.observe(states);
         group.observe(behaviours);
-        byzantine = new ByzantineSeats(group);
+        byzantine = new ByzantineReplicas(group);
         rogues = new Rogues(group, requested);
     }
 
-    public static Stage of(long seed, int replicas) {
-        return new Stage(seed, Size.of(replicas));
+    public static TestCluster of(long seed, int replicas) {
+        return new TestCluster(seed, Size.of(replicas));
     }
 
     /** Links keep the order of messages, as TCP does. */
-    public Stage inOrder() {
+    public TestCluster inOrder() {
         group.network().setPolicy(new LinkPolicy(400, 0, 0, 0, 0));
         return this;
     }
 
-    public Stage rough() {
+    public TestCluster rough() {
         group.network().setPolicy(ROUGH);
         return this;
     }
 
-    public Stage behaviours(int seat, Behaviour... behaviours) {
+    public TestCluster behaviours(int replicaId, Behaviour... behaviours) {
         for (Behaviour behaviour : behaviours) {
-            misbehavesBetween(seat, behaviour, 0, FOREVER_MICROS);
+            misbehavesBetween(replicaId, behaviour, 0, FOREVER_MICROS);
         }
         return this;
     }
 
-    public Stage misbehavesBetween(int seat, Behaviour behaviour, long fromMicros, long toMicros) {
-        blame(seat);
-        byzantine.misbehave(seat, behaviour, fromMicros, toMicros);
+    public TestCluster misbehavesBetween(int replicaId, Behaviour behaviour, long fromMicros, long toMicros) {
+        blame(replicaId);
+        byzantine.misbehave(replicaId, behaviour, fromMicros, toMicros);
         return this;
     }
 
     /** Two replicas share a key. */
-    public Stage twins(TwinScenario scenario) {
-        blame(scenario.seat());
-        TwinSeat.play(group, scenario);
+    public TestCluster twins(TwinScenario scenario) {
+        blame(scenario.replicaId());
+        TwinReplica.play(group, scenario);
         return this;
     }
 
     /** It is gone, unless it is started again. */
-    public Stage crash(int seat, long atMicros) {
+    public TestCluster crash(int replicaId, long atMicros) {
         return at(atMicros, () -> {
-            gone.add(seat);
-            group.crash(seat);
+            gone.add(replicaId);
+            group.crash(replicaId);
         });
     }
 
     /** It is there from then on only. */
-    public Stage startsAt(int seat, long atMicros) {
-        return crash(seat, 0).restart(seat, atMicros, DiskOutcome.SYNCED_PREFIX);
+    public TestCluster startsAt(int replicaId, long atMicros) {
+        return crash(replicaId, 0).restart(replicaId, atMicros, DiskOutcome.SYNCED_PREFIX);
     }
 
     /** It starts again, if it has crashed, with what is on its disk. */
-    public Stage restart(int seat, long atMicros, DiskOutcome found) {
-        return at(atMicros, () -> restart(seat, found));
+    public TestCluster restart(int replicaId, long atMicros, DiskOutcome found) {
+        return at(atMicros, () -> restart(replicaId, found));
     }
 
-    private void restart(int seat, DiskOutcome found) {
-        gone.remove(seat);
-        group.restart(seat, found);
+    private void restart(int replicaId, DiskOutcome found) {
+        gone.remove(replicaId);
+        group.restart(replicaId, found);
     }
 
     /** It crashes when it does something. */
-    public Ambush ambush(int seat, Ambush.Step step, int copies) {
-        Ambush ambush = new Ambush(group, seat, step, copies);
+    public Ambush ambush(int replicaId, Ambush.Step step, int copies) {
+        Ambush ambush = new Ambush(group, replicaId, step, copies);
         group.observe(ambush);
         return ambush;
     }
 
     /** The replica that crashed there is gone, or started again after a while. */
-    public Stage afterAmbush(Ambush ambush, Optional<DiskOutcome> found) {
+    public TestCluster afterAmbush(Ambush ambush, Optional<DiskOutcome> found) {
         ambush.then(() -> {
-            gone.add(ambush.seat());
-            found.ifPresent(disk -> group.after(AWAY_MICROS, () -> restart(ambush.seat(), disk)));
+            gone.add(ambush.replicaId());
+            found.ifPresent(disk -> group.after(AWAY_MICROS, () -> restart(ambush.replicaId(), disk)));
         });
         return this;
     }
 
     /** The replica stands still, and what comes to it waits. */
-    public Stage pause(int seat, long fromMicros, long toMicros) {
-        at(fromMicros, () -> group.clock(seat).pause());
-        return at(toMicros, () -> group.clock(seat).resume());
+    public TestCluster pause(int replicaId, long fromMicros, long toMicros) {
+        at(fromMicros, () -> group.clock(replicaId).pause());
+        return at(toMicros, () -> group.clock(replicaId).resume());
     }
 
     /** The replica's own clock jumps, and goes wrong from then on. */
-    public Stage skew(int seat, long atMicros, long ratePpm, long jumpMicros) {
-        return at(atMicros, () -> group.clock(seat).skew(ratePpm, jumpMicros));
+    public TestCluster skew(int replicaId, long atMicros, long ratePpm, long jumpMicros) {
+        return at(atMicros, () -> group.clock(replicaId).skew(ratePpm, jumpMicros));
     }
 
     /** The service's state at one replica, which has never crashed, is another from then on: it counts as faulty, but is no faulty replica. */
-    public Stage damage(int seat, long atMicros) {
+    public TestCluster damage(int replicaId, long atMicros) {
         return at(atMicros, () -> {
-            group.setFaulty(seat);
-            requested.damage(seat);
+            group.setFaulty(replicaId);
+            requested.damage(replicaId);
         });
     }
 
     /** Who hears whom between two moments; clients are beyond the seats. */
-    public Stage reach(long fromMicros, long toMicros, Reachability reachability) {
+    public TestCluster reach(long fromMicros, long toMicros, Reachability reachability) {
         at(fromMicros, () -> group.network().setReachability(reachability));
         return at(toMicros, () -> group.network().setReachability((from, to) -> true));
     }
 
     /** One replica, which is honest otherwise, does not tell one other this. */
-    public Stage keepsBack(int from, int to, Predicate<Message> what) {
+    public TestCluster keepsBack(int from, int to, Predicate<Message> what) {
         group.network().tap(from, new Reticence(group, from, to, what));
         return this;
     }
 
     /** This replica hears nobody and nobody hears it. */
-    public Stage cutOff(int seat, long fromMicros, long toMicros) {
-        return reach(fromMicros, toMicros, (from, to) -> from != seat && to != seat);
+    public TestCluster cutOff(int replicaId, long fromMicros, long toMicros) {
+        return reach(fromMicros, toMicros, (from, to) -> from != replicaId && to != replicaId);
     }
 
-    public Stage at(long micros, Runnable action) {
+    public TestCluster at(long micros, Runnable action) {
         group.after(micros - group.nowMicros(), action);
         return this;
     }
 
     /** Nothing is expected of the seat. */
-    private void blame(int seat) {
-        guilty.add(seat);
-        group.setFaulty(seat);
+    private void blame(int replicaId) {
+        guilty.add(replicaId);
+        group.setFaulty(replicaId);
     }
 
     /** The scenario itself speaks in a seat's place, past whatever sits there. */
@@ -218,8 +218,8 @@ public final class Stage {
         return rogues;
     }
 
-    public Vote signed(int seat, SignedKind kind, Slot slot, Digest digest) {
-        return membership().sign(seat, group.parties().replica(seat), kind, slot, digest);
+    public Vote signed(int replicaId, SignedKind kind, Slot slot, Digest digest) {
+        return membership().sign(replicaId, group.parties().replica(replicaId), kind, slot, digest);
     }
 
     public Membership membership() {
@@ -235,23 +235,23 @@ public final class Stage {
     }
 
     /** The regency that a running replica is in. */
-    public long regency(int seat) {
-        return group.replica(seat).regency().orElseThrow().regency();
+    public long regency(int replicaId) {
+        return group.replica(replicaId).regency().orElseThrow().regency();
     }
 
     /** The leader that a running replica follows. A conviction changes it without a new regency. */
-    public int leader(int seat) {
-        return group.replica(seat).order().orElseThrow().leader();
+    public int leader(int replicaId) {
+        return group.replica(replicaId).order().orElseThrow().leader();
     }
 
     /** Whether it has ever asked for another leader. */
-    public boolean hasStopped(int seat) {
-        return said.hasStopped(seat);
+    public boolean hasStopped(int replicaId) {
+        return said.hasStopped(replicaId);
     }
 
     /** Whether it has lacked a batch, asked for it and was given it, by itself and not with its decision. */
-    public boolean hasFetchedABatch(int seat) {
-        return said.wasGivenABatch(seat);
+    public boolean hasFetchedABatch(int replicaId) {
+        return said.wasGivenABatch(replicaId);
     }
 
     /** What came of what faulty replicas said. */
@@ -265,32 +265,33 @@ public final class Stage {
     }
 
     /** Demands that behaviours of all these kinds took effect. */
-    public Stage misbehaved(Behaviour... behaviours) {
+    public TestCluster misbehaved(Behaviour... behaviours) {
         assertTrue(byzantine.told().keySet().containsAll(List.of(behaviours)), () -> "only " + byzantine.told());
         return this;
     }
 
     /** Envelopes that wait in a running replica's pool. */
-    public int pending(int seat) {
-        return group.replica(seat).holdings().orElseThrow().pendingEnvelopes();
+    public int pending(int replicaId) {
+        return group.replica(replicaId).holdings().orElseThrow().pendingEnvelopes();
     }
 
     /** The last checkpoint that it has found stable. */
-    public long stable(int seat) {
-        return states.stable(seat);
+    public long stable(int replicaId) {
+        return states.stable(replicaId);
     }
 
     /** Bytes of the files on its disk, without the ring of votes, whose own bound I13 checks. */
-    public long diskBytes(int seat) {
-        return group.disk(seat).use().bytes() - group.disk(seat).ringUse().bytes();
+    public long diskBytes(int replicaId) {
+        return group.disk(replicaId).use().bytes()
+                - group.disk(replicaId).ringUse().bytes();
     }
 
-    public long executed(int seat) {
-        return group.replica(seat).executed();
+    public long executed(int replicaId) {
+        return group.replica(replicaId).executed();
     }
 
-    public int executedOperations(int seat) {
-        return requested.executed(seat).size();
+    public int executedOperations(int replicaId) {
+        return requested.executed(replicaId).size();
     }
 
     /** The latest agreed time that any replica has executed an operation at. */
@@ -302,62 +303,65 @@ public final class Stage {
         return group.nowMicros();
     }
 
-    public Stage run() {
+    public TestCluster run() {
         isFinished = group.run(FOREVER_MICROS);
         return this;
     }
 
     /** Goes on until this moment, clients finished or not. */
-    public Stage runUntil(long micros) {
+    public TestCluster runUntil(long micros) {
         isFinished = group.run(micros);
         return this;
     }
 
-    public Stage runOn() {
+    public TestCluster runOn() {
         isFinished = group.runOn(FOREVER_MICROS);
         return this;
     }
 
     /** Goes on until a replica that forgot its votes has a seat again, clients finished or not. */
-    public Stage runUntilSeatedAnew(int seat, long timeoutMicros) {
+    public TestCluster runUntilRejoined(int replicaId, long timeoutMicros) {
         long until = group.nowMicros() + timeoutMicros;
-        while (!isSeatedAnew(seat) && group.nowMicros() < until) {
+        while (!hasRejoined(replicaId) && group.nowMicros() < until) {
             group.settle(group.nowMicros() + STEP_MICROS);
         }
-        assertTrue(isSeatedAnew(seat), () -> "still without a seat: " + this);
+        assertTrue(hasRejoined(replicaId), () -> "still without a seat: " + this);
         return this;
     }
 
-    public Stage settle() {
+    public TestCluster settle() {
         group.settle(group.nowMicros() + SETTLING_MICROS);
         return this;
     }
 
     /** Lets time pass to this moment at least, when faults are over, and somewhat longer. */
-    public Stage settleAt(long micros) {
+    public TestCluster settleAt(long micros) {
         group.settle(Math.max(group.nowMicros(), micros));
         return settle();
     }
 
-    public Stage settleFor(long micros) {
+    public TestCluster settleFor(long micros) {
         group.settle(group.nowMicros() + micros);
         return this;
     }
 
     /** Runs to the end and demands everything. */
-    public Stage survives() {
+    public TestCluster survives() {
         return run().settle().holds();
     }
 
     /** Agreement, validity, exactly once, an end for every client, and nobody convicted who is honest. */
-    public Stage holds() {
+    public TestCluster holds() {
         checks.end();
         assertEquals(List.of(), violations(), () -> "agreement: " + group);
         assertTrue(isFinished, () -> "not all clients got answers: " + group);
         TreeSet<Integer> accused = new TreeSet<>(accused());
         accused.removeAll(guilty);
         assertEquals(new TreeSet<>(), accused, "honest replicas were accused");
-        assertEquals(List.of(), said.contradictions(seat -> !guilty.contains(seat)), "honest replicas voted twice");
+        assertEquals(
+                List.of(),
+                said.contradictions(replicaId -> !guilty.contains(replicaId)),
+                "honest replicas voted twice");
         requested.check();
         honestAreEqual();
         return this;
@@ -365,28 +369,28 @@ public final class Stage {
 
     private void honestAreEqual() {
         TreeSet<String> heads = new TreeSet<>();
-        for (int seat = 0; seat < replicas; seat++) {
-            if (!guilty.contains(seat) && !gone.contains(seat)) {
-                heads.add(group.replica(seat).executed() + " "
-                        + group.replica(seat).chainHead());
+        for (int replicaId = 0; replicaId < replicas; replicaId++) {
+            if (!guilty.contains(replicaId) && !gone.contains(replicaId)) {
+                heads.add(group.replica(replicaId).executed() + " "
+                        + group.replica(replicaId).chainHead());
             }
         }
         assertEquals(1, heads.size(), () -> "correct replicas are not at the same place: " + group);
     }
 
     /** Whether the seat's replica knows that it is another incarnation, and takes part again. */
-    public boolean isSeatedAnew(int seat) {
-        return group.replica(seat).isSeatedAnew();
+    public boolean hasRejoined(int replicaId) {
+        return group.replica(replicaId).hasRejoined();
     }
 
     /** How often a replica was given a state. */
-    public long restored(int seat) {
-        return states.restores(seat);
+    public long restored(int replicaId) {
+        return states.restores(replicaId);
     }
 
     /** Which membership the newest vote of the seat is of. */
-    public long membership(int seat) {
-        return said.membership(seat);
+    public long membership(int replicaId) {
+        return said.membership(replicaId);
     }
 
     /** What replicas have come to at each checkpoint. */
@@ -402,8 +406,8 @@ public final class Stage {
         return group.traceHash();
     }
 
-    public Stage convicts(int seat) {
-        assertTrue(accused().contains(seat), () -> "replica " + seat + " was not convicted");
+    public TestCluster convicts(int replicaId) {
+        assertTrue(accused().contains(replicaId), () -> "replica " + replicaId + " was not convicted");
         return this;
     }
 

@@ -18,7 +18,7 @@ import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.kernel.RandomStream;
 
 /** What a dishonest client sends in place of an honest envelope. */
-final class SimMischief {
+final class ByzantineClient {
     private static final int COPIES = 12;
     private static final int OLD_KEPT = 64;
     private static final int GARBAGE_BYTES_MAX = 300;
@@ -31,7 +31,7 @@ final class SimMischief {
     /** The instance under which it signs at the moment. */
     private long instance;
 
-    SimMischief(GroupWorld world, SimClient.Role role) {
+    ByzantineClient(GroupWorld world, SimClient.Role role) {
         this.world = world;
         this.role = role;
     }
@@ -90,8 +90,8 @@ final class SimMischief {
             Collections.reverse(others);
         }
         ByteString other = signed(number, number, others);
-        for (int seat = 0; seat < replicas(); seat++) {
-            sendTo(seat, random().below(2) == 0 ? one : other);
+        for (int replicaId = 0; replicaId < replicas(); replicaId++) {
+            sendTo(replicaId, random().below(2) == 0 ? one : other);
         }
     }
 
@@ -170,8 +170,8 @@ final class SimMischief {
 
     /** A read that nobody will ever be able to answer. */
     private void askForTheFuture(RequestedOperation operation) {
-        for (int seat = 0; seat < replicas(); seat++) {
-            world.send(role.node(), seat, new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, operation));
+        for (int replicaId = 0; replicaId < replicas(); replicaId++) {
+            world.send(role.node(), replicaId, new SimMessage.Read(random().nextLong(), Long.MAX_VALUE, operation));
         }
     }
 
@@ -193,13 +193,13 @@ final class SimMischief {
     }
 
     private void sendToAll(ByteString bytes) {
-        for (int seat = 0; seat < replicas(); seat++) {
-            sendTo(seat, bytes);
+        for (int replicaId = 0; replicaId < replicas(); replicaId++) {
+            sendTo(replicaId, bytes);
         }
     }
 
-    private void sendTo(int seat, ByteString bytes) {
-        world.send(role.node(), seat, new SimMessage.Request(bytes));
+    private void sendTo(int replicaId, ByteString bytes) {
+        world.send(role.node(), replicaId, new SimMessage.Request(bytes));
     }
 
     private int replicas() {

@@ -12,7 +12,7 @@ import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Place;
 
 /** Readings that a sensor signs to one receiver, who compares them with the order. A cheat signs another value. */
-final class Telling implements Activity {
+final class ReadingActivity implements Activity {
     /** A reading that stands in the order. */
     record Standing(FusionConfig config, Reading reading) {}
 
@@ -22,7 +22,7 @@ final class Telling implements Activity {
     private final ArrayDeque<Standing> standing;
 
     /** @param standing readings of this sensor to which the order has agreed, as they come */
-    Telling(Place place, Client client, RandomStream random, ArrayDeque<Standing> standing) {
+    ReadingActivity(Place place, Client client, RandomStream random, ArrayDeque<Standing> standing) {
         this.place = place;
         this.random = random;
         this.client = new FusionClient(client);

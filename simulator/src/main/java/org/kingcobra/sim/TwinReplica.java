@@ -7,30 +7,30 @@ import org.kingcobra.sim.byzantine.TwinScenario.Round;
 import org.kingcobra.sim.kernel.SimNetwork;
 
 /** Two replicas in one seat, with one key, and a router that lets each talk to the peers on its side. */
-final class TwinSeat implements SimNetwork.Tap<SimMessage> {
+final class TwinReplica implements SimNetwork.Tap<SimMessage> {
     private final SimGroup group;
     private final TwinScenario scenario;
     private final List<SimReplica> twins;
     private final boolean partsOthers;
     private Optional<Round> round = Optional.empty();
 
-    private TwinSeat(SimGroup group, TwinScenario scenario, boolean partsOthers) {
+    private TwinReplica(SimGroup group, TwinScenario scenario, boolean partsOthers) {
         this.partsOthers = partsOthers;
         this.group = group;
         this.scenario = scenario;
-        this.twins = List.of(group.replica(scenario.seat()), group.twin(scenario.seat()));
+        this.twins = List.of(group.replica(scenario.replicaId()), group.twin(scenario.replicaId()));
     }
 
     /** Plays the scenario from now on, in which correct replicas hear each other only where the scenario says so. */
     static void play(SimGroup group, TwinScenario scenario) {
-        new TwinSeat(group, scenario, true).play();
+        new TwinReplica(group, scenario, true).play();
     }
 
     /** From now on two sit in the seat; who else hears whom is none of their business. */
-    static TwinSeat place(SimGroup group, TwinScenario scenario) {
-        TwinSeat seat = new TwinSeat(group, scenario, false);
-        seat.play();
-        return seat;
+    static TwinReplica place(SimGroup group, TwinScenario scenario) {
+        TwinReplica replicaId = new TwinReplica(group, scenario, false);
+        replicaId.play();
+        return replicaId;
     }
 
     /** The second of the two goes. */
@@ -40,9 +40,9 @@ final class TwinSeat implements SimNetwork.Tap<SimMessage> {
     }
 
     private void play() {
-        twins.get(0).speakThrough((to, message) -> say(scenario.seat(), to, message));
+        twins.get(0).speakThrough((to, message) -> say(scenario.replicaId(), to, message));
         twins.get(1).speakThrough((to, message) -> say(scenario.twin(), to, message));
-        group.network().tap(scenario.seat(), this);
+        group.network().tap(scenario.replicaId(), this);
         long atMicros = 0;
         for (Round next : scenario.rounds()) {
             group.after(atMicros, () -> begin(next));
@@ -67,7 +67,7 @@ final class TwinSeat implements SimNetwork.Tap<SimMessage> {
     }
 
     private boolean isTwin(int node) {
-        return node == scenario.seat();
+        return node == scenario.replicaId();
     }
 
     /** Clients are on every side. */
@@ -79,14 +79,14 @@ final class TwinSeat implements SimNetwork.Tap<SimMessage> {
 
     private void say(int twin, int to, SimMessage message) {
         if (round.filter(now -> !now.areTogether(twin, to)).isEmpty()) {
-            group.network().transmit(scenario.seat(), to, message);
+            group.network().transmit(scenario.replicaId(), to, message);
         }
     }
 
     @Override
     public void receive(int from, SimMessage message) {
         for (int second = 0; second < twins.size(); second++) {
-            int twin = second == 0 ? scenario.seat() : scenario.twin();
+            int twin = second == 0 ? scenario.replicaId() : scenario.twin();
             boolean hears = !group.isReplica(from)
                     || round.filter(now -> !now.areTogether(twin, from)).isEmpty();
             if (hears) {
@@ -97,11 +97,11 @@ final class TwinSeat implements SimNetwork.Tap<SimMessage> {
     }
 
     private void guarded(SimReplica twin, Runnable action) {
-        group.guard(scenario.seat(), twin, action);
+        group.guard(scenario.replicaId(), twin, action);
     }
 
     @Override
     public void send(int to, SimMessage message) {
-        group.network().transmit(scenario.seat(), to, message);
+        group.network().transmit(scenario.replicaId(), to, message);
     }
 }

@@ -38,7 +38,7 @@ import org.kingcobra.bft.state.ReplicatedCollection;
  *       instance that was silent for longest loses its results. Otherwise a window without results is cut down to a floor.
  * </ul>
  */
-final class ClientWindows implements ReplicatedCollection {
+final class ClientTable implements ReplicatedCollection {
     /** Stands for all clients that have no window: below its floor their operations have expired. */
     private static final ClientInstance ANYBODY =
             ClientInstance.sole(new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES])));
@@ -54,7 +54,7 @@ final class ClientWindows implements ReplicatedCollection {
         }
     }
 
-    private final HostRules rules;
+    private final ExecutionLimits rules;
     private final Set<ClientId> replicas;
     private Predicate<ClientId> isSeated = client -> false;
     /** Silent for longest first. */
@@ -87,7 +87,7 @@ final class ClientWindows implements ReplicatedCollection {
      * @param replicas who always has a place
      * @param rules how much is remembered, and how many sequences back {@link #wasSpentAfter} can be asked about
      */
-    ClientWindows(List<ClientId> replicas, HostRules rules) {
+    ClientTable(List<ClientId> replicas, ExecutionLimits rules) {
         this.rules = rules;
         this.replicas = ImmutableSet.copyOf(replicas);
         this.pages = new EntryPages<>(new Contents(), rules.pageBytes());

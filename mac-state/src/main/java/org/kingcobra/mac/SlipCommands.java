@@ -22,7 +22,7 @@ import org.kingcobra.mac.ledger.HopKind;
  * somebody else convicts them; nothing else does. An honest payer is safe: while one of their slips is valid, its coins leave them by this
  * slip alone.
  */
-final class SlipDesk {
+final class SlipCommands {
     /** To check a signature. */
     private static final int SIGNATURE_STEPS = 8_192;
     /** To prove four records and to bring the roots up to date. */
@@ -36,7 +36,7 @@ final class SlipDesk {
     private final Escrows escrows;
     private final SignatureCheck signatures;
 
-    SlipDesk(LedgerState state, TransferRule rule, Escrows escrows, SignatureCheck signatures) {
+    SlipCommands(LedgerState state, TransferRule rule, Escrows escrows, SignatureCheck signatures) {
         this.state = state;
         this.rule = rule;
         this.escrows = escrows;

@@ -15,7 +15,8 @@ import org.kingcobra.bft.state.Journal;
  * @param rememberedBytesMax memory for what clients' operations came to, and half of that for the answers of one batch
  * @param pageBytes how large the pages of a state are, over which checkpoints are signed
  */
-public record HostRules(int window, int checkpointInterval, int clientsMax, long rememberedBytesMax, int pageBytes) {
+public record ExecutionLimits(
+        int window, int checkpointInterval, int clientsMax, long rememberedBytesMax, int pageBytes) {
     private static final int CLIENT_BYTES = 640;
 
     /** Fewer places, and a crowd of new clients could take them all while an operation is on its way. */
@@ -27,9 +28,9 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
     private static final long REMEMBERED_BYTES_MAX = 256L << 20;
 
     /** Of an engine that decides one batch after the other. */
-    public static final HostRules SEQUENTIAL = new HostRules(1, 128);
+    public static final ExecutionLimits SEQUENTIAL = new ExecutionLimits(1, 128);
 
-    public HostRules {
+    public ExecutionLimits {
         checkArgument(window >= 1, "expected a window of at least 1, got %s", window);
         checkArgument(checkpointInterval >= 1, "expected an interval of at least 1, got %s", checkpointInterval);
         checkArgument(clientsMax >= 1, "expected room for at least 1 client, got %s", clientsMax);
@@ -37,12 +38,12 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
     }
 
     /** As much memory as a large server has. */
-    public HostRules(int window, int checkpointInterval) {
+    public ExecutionLimits(int window, int checkpointInterval) {
         this(window, checkpointInterval, CLIENTS_MAX, REMEMBERED_BYTES_MAX);
     }
 
     /** With pages of the usual size. */
-    public HostRules(int window, int checkpointInterval, int clientsMax, long rememberedBytesMax) {
+    public ExecutionLimits(int window, int checkpointInterval, int clientsMax, long rememberedBytesMax) {
         this(window, checkpointInterval, clientsMax, rememberedBytesMax, Journal.PAGE_BYTES);
     }
 
@@ -51,10 +52,10 @@ public record HostRules(int window, int checkpointInterval, int clientsMax, long
      *
      * @param heapBytes what the smallest of the replicas has for itself
      */
-    public HostRules withinHeap(long heapBytes) {
+    public ExecutionLimits withinHeap(long heapBytes) {
         long clients = Math.max(CLIENTS_MIN, Math.min(CLIENTS_MAX, heapBytes / 16 / CLIENT_BYTES));
         long remembered = Math.max(REMEMBERED_BYTES_MIN, Math.min(REMEMBERED_BYTES_MAX, heapBytes / 8));
-        return new HostRules(window, checkpointInterval, (int) clients, remembered, pageBytes);
+        return new ExecutionLimits(window, checkpointInterval, (int) clients, remembered, pageBytes);
     }
 
     /** The most places that the instances of one key take. Only groups with very few places have less than the limit. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
@@ -27,7 +27,7 @@ import org.kingcobra.mac.ledger.Coins;
 import org.kingcobra.mac.ledger.Hop;
 
 /** Answers the questions about coins, balances and trails. */
-final class QueryDesk {
+final class QueryHandler {
     /** Coins that one question about holdings passes at most: some 6 ms. */
     static final int PASSED_MAX = 1 << 22;
 
@@ -57,7 +57,7 @@ final class QueryDesk {
     private final Escrows escrows;
     private final StateRootProofs rootProofs;
 
-    QueryDesk(LedgerState state, Escrows escrows, StateRootProofs rootProofs) {
+    QueryHandler(LedgerState state, Escrows escrows, StateRootProofs rootProofs) {
         this.state = state;
         this.escrows = escrows;
         this.rootProofs = rootProofs;
@@ -112,7 +112,7 @@ final class QueryDesk {
     HopPage hops(HopsAfter query) {
         RefusedException.unless(
                 query.after() <= state.hops.size() - query.count(),
-                HostStatus.MALFORMED_COMMAND,
+                CoreStatus.MALFORMED_COMMAND,
                 "expected existing hops");
         state.work.spend(PAGE_STEPS + (long) HOP_STEPS * query.count());
         List<HopRow> rows = new ArrayList<>();

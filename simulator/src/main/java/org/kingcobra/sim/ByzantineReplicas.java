@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.execution.ReplicaHost;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.order.LeaderHint;
 import org.kingcobra.bft.internal.order.Membership;
 import org.kingcobra.bft.internal.order.Message;
@@ -26,13 +26,13 @@ import org.kingcobra.sim.kernel.RandomStream;
 import org.kingcobra.sim.kernel.SimNetwork;
 
 /** Puts faulty replicas into the seats of a group. */
-final class ByzantineSeats {
+final class ByzantineReplicas {
     private final SimGroup group;
     private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
     private final TreeMap<Behaviour, Long> told = new TreeMap<>();
     private final Plot plot;
 
-    ByzantineSeats(SimGroup group) {
+    ByzantineReplicas(SimGroup group) {
         this.group = group;
         this.plot = new Plot(group.random("plot"));
     }
@@ -43,26 +43,26 @@ final class ByzantineSeats {
     }
 
     /** The seat behaves like this between two moments; several behaviours compose. */
-    void misbehave(int seat, Behaviour behaviour, long fromMicros, long toMicros) {
-        ByzantineReplica faulty = byzantine.computeIfAbsent(seat, this::seated);
+    void misbehave(int replicaId, Behaviour behaviour, long fromMicros, long toMicros) {
+        ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::seated);
         group.after(fromMicros - group.nowMicros(), () -> faulty.begin(behaviour));
         group.after(toMicros - group.nowMicros(), () -> faulty.end(behaviour));
     }
 
-    private ByzantineReplica seated(int seat) {
-        ByzantineReplica faulty = new ByzantineReplica(new SeatInGroup(seat));
-        group.network().tap(seat, new Mouth(seat, faulty));
+    private ByzantineReplica seated(int replicaId) {
+        ByzantineReplica faulty = new ByzantineReplica(new SeatInGroup(replicaId));
+        group.network().tap(replicaId, new Mouth(replicaId, faulty));
         return faulty;
     }
 
     /** What leaves the node goes through the faulty replica. */
     private final class Mouth implements SimNetwork.Tap<SimMessage> {
-        private final int seat;
+        private final int replicaId;
         private final ByzantineReplica faulty;
         private final TreeMap<Integer, SimMessage.Read> asked = new TreeMap<>();
 
-        Mouth(int seat, ByzantineReplica faulty) {
-            this.seat = seat;
+        Mouth(int replicaId, ByzantineReplica faulty) {
+            this.replicaId = replicaId;
             this.faulty = faulty;
         }
 
@@ -79,7 +79,7 @@ final class ByzantineSeats {
                 asked.put(from, read);
             }
             if (isForAll) {
-                group.network().handTo(from, seat, message);
+                group.network().handTo(from, replicaId, message);
             }
         }
 
@@ -97,37 +97,39 @@ final class ByzantineSeats {
                 ByteString query = asked.get(to).operation().payload();
                 faulty.answerRead(query, answer.answer())
                         .ifPresent(falsified -> group.network()
-                                .transmit(seat, to, new SimMessage.ReadAnswer(answer.number(), falsified)));
+                                .transmit(replicaId, to, new SimMessage.ReadAnswer(answer.number(), falsified)));
             } else {
-                group.network().transmit(seat, to, message);
+                group.network().transmit(replicaId, to, message);
             }
         }
     }
 
     /** What a faulty replica has at hand. */
     private final class SeatInGroup implements Place {
-        private final int seat;
+        private final int replicaId;
         private final RandomStream random;
         private Optional<Message> latest = Optional.empty();
         private Optional<SimMessage> asRead = Optional.empty();
         private long said;
 
-        SeatInGroup(int seat) {
-            this.seat = seat;
-            this.random = group.random("byzantine " + seat);
+        SeatInGroup(int replicaId) {
+            this.replicaId = replicaId;
+            this.random = group.random("byzantine " + replicaId);
         }
 
         @Override
-        public int seat() {
-            return seat;
+        public int replicaId() {
+            return replicaId;
         }
 
         @Override
         public Membership membership() {
             return group.parties()
                     .membership()
-                    .numbered(
-                            group.replica(seat).regency().map(Slot::membership).orElse(0L));
+                    .numbered(group.replica(replicaId)
+                            .regency()
+                            .map(Slot::membership)
+                            .orElse(0L));
         }
 
         @Override
@@ -142,12 +144,12 @@ final class ByzantineSeats {
 
         @Override
         public Identity identity() {
-            return group.parties().replica(seat);
+            return group.parties().replica(replicaId);
         }
 
         @Override
         public Optional<StateImage> state() {
-            return group.replica(seat).host().map(ReplicaHost::snapshot);
+            return group.replica(replicaId).host().map(BatchExecutor::snapshot);
         }
 
         @Override
@@ -176,7 +178,7 @@ final class ByzantineSeats {
             transmit(
                     client,
                     new SimMessage.Answer(truth.orElseGet(
-                            () -> FalseAnswer.of(group.parties().genesis(), seat, identity(), leaf, honest))));
+                            () -> FalseAnswer.of(group.parties().genesis(), replicaId, identity(), leaf, honest))));
         }
 
         @Override
@@ -192,17 +194,17 @@ final class ByzantineSeats {
 
         @Override
         public void request(ByteString envelope) {
-            for (int to = 0; to < group.seats(); to++) {
-                if (to != seat) {
+            for (int to = 0; to < group.replicaCount(); to++) {
+                if (to != replicaId) {
                     transmit(to, new SimMessage.Request(envelope));
                 }
             }
         }
 
         private void transmit(int to, SimMessage message) {
-            if (to != seat) {
+            if (to != replicaId) {
                 said++;
-                group.network().transmit(seat, to, message);
+                group.network().transmit(replicaId, to, message);
             }
         }
 

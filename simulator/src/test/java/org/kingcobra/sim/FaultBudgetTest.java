@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Digest;
 
-class FaultySeatsTest {
+class FaultBudgetTest {
     private static final Digest FIRST = Digest.ZERO;
     private static final Digest SECOND = Digest.hasher().add(2).digest();
     private static final Digest THIRD = Digest.hasher().add(3).digest();
 
     private final TreeMap<Integer, Digest> seated = new TreeMap<>();
-    private final FaultySeats faulty = new FaultySeats(seat -> Optional.ofNullable(seated.get(seat)));
+    private final FaultBudget faulty = new FaultBudget(replicaId -> Optional.ofNullable(seated.get(replicaId)));
 
     @Test
     void aByzantineSeatStaysFaulty() {

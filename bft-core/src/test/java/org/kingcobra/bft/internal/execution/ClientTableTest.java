@@ -7,17 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.HostStatus;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-class ClientWindowsTest {
+class ClientTableTest {
     private static final ClientInstance REPLICA = client("replica");
     private static final int BYTES_MAX = 10_000;
 
-    private final ClientWindows windows = empty();
+    private final ClientTable windows = empty();
 
     @Test
     void resultsOfWhoWasSilentForLongestAreForgottenFirst() {
@@ -27,7 +27,7 @@ class ClientWindowsTest {
         execute(windows, "carol", 1, 4_000);
         assertTrue(windows.bytes() <= BYTES_MAX);
         ClientWindow bob = windows.open(client("bob"));
-        assertTrue(bob.find(2).orElseThrow().reply(2).is(HostStatus.RESULT_FORGOTTEN));
+        assertTrue(bob.find(2).orElseThrow().reply(2).is(CoreStatus.RESULT_FORGOTTEN));
         assertEquals(1, bob.floor(), "what was delayed can still be executed");
         ClientWindow alice = windows.open(client("alice"));
         assertEquals(4_000, alice.find(1).orElseThrow().reply(1).result().size());
@@ -62,7 +62,7 @@ class ClientWindowsTest {
         execute(windows, "bob", 1, 4_000);
         execute(windows, "alice", 1, 4_000);
         execute(windows, "bob", 2, 10);
-        ClientWindows copy = empty();
+        ClientTable copy = empty();
         copy.restore(windows.pages());
         assertEquals(windows.root(), copy.root());
         for (int number = 1; copy.floor(client("alice")) == 1; number++) {
@@ -85,7 +85,7 @@ class ClientWindowsTest {
         alice.raiseFloor(2);
         windows.close(alice);
         assertFalse(alice.history().isEmpty());
-        ClientWindows copy = empty();
+        ClientTable copy = empty();
         copy.restore(windows.pages());
         windows.beginBatch(3);
         assertTrue(alice.history().isEmpty());
@@ -109,7 +109,7 @@ class ClientWindowsTest {
 
         assertEquals(9, windows.floor(client("somebody else")));
         assertEquals(1, windows.floor(REPLICA));
-        ClientWindows copy = empty();
+        ClientTable copy = empty();
         copy.restore(windows.pages());
         assertEquals(windows.root(), copy.root());
         execute(windows, "bob", 9, 10);
@@ -118,11 +118,11 @@ class ClientWindowsTest {
         assertEquals(1, copy.firstFree(REPLICA));
     }
 
-    private static ClientWindows empty() {
-        return new ClientWindows(List.of(REPLICA.client()), new HostRules(1, 1, 3, BYTES_MAX));
+    private static ClientTable empty() {
+        return new ClientTable(List.of(REPLICA.client()), new ExecutionLimits(1, 1, 3, BYTES_MAX));
     }
 
-    private static void execute(ClientWindows windows, String client, long number, int resultBytes) {
+    private static void execute(ClientTable windows, String client, long number, int resultBytes) {
         ClientWindow window = windows.open(client(client));
         ExecutedRun run = new ExecutedRun(number, 1);
         run.add(number, Reply.done(ByteString.copyFrom(new byte[resultBytes])));

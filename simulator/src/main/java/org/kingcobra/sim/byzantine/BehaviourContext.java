@@ -14,10 +14,10 @@ import org.kingcobra.bft.internal.order.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.byzantine.ByzantineReplica.Place;
 import org.kingcobra.sim.kernel.RandomStream;
-import org.kingcobra.sim.kernel.SeatSet;
+import org.kingcobra.sim.kernel.ReplicaSet;
 
 /** What the behaviours of one seat share: its place, and what it has seen. */
-final class Seat {
+final class BehaviourContext {
     private static final int MESSAGES_KEPT = 256;
     private static final int BATCHES_KEPT = 64;
     /** Seats that are drawn at once: as many bits as a bound has. */
@@ -29,13 +29,13 @@ final class Seat {
     final Recent<Batch> batches = new Recent<>(BATCHES_KEPT);
     final Recent<ByteString> envelopes = new Recent<>(BATCHES_KEPT);
 
-    Seat(Place place) {
+    BehaviourContext(Place place) {
         this.place = place;
         this.random = place.random();
     }
 
     int number() {
-        return place.seat();
+        return place.replicaId();
     }
 
     int replicas() {
@@ -95,8 +95,8 @@ final class Seat {
     }
 
     /** Some, and not all, of the other replicas. */
-    SeatSet somePeers() {
-        SeatSet some = SeatSet.NONE;
+    ReplicaSet somePeers() {
+        ReplicaSet some = ReplicaSet.NONE;
         for (int first = 0; first < replicas(); first += SEATS_PER_DRAW) {
             int seats = Math.min(SEATS_PER_DRAW, replicas() - first);
             int drawn = 1 + random.below((1 << seats) - 1);
@@ -106,7 +106,7 @@ final class Seat {
         }
         some = some.without(number());
         boolean isProper = some.size() > 0 && some.size() < replicas() - 1;
-        return isProper ? some : SeatSet.NONE.with(anyPeer());
+        return isProper ? some : ReplicaSet.NONE.with(anyPeer());
     }
 
     void sendToAll(Message message) {

@@ -23,7 +23,7 @@ import org.kingcobra.mac.ledger.HopKind;
  * deadline by agreed time. An escrow whose payee is its payer sets coins aside for payment slips: until the deadline they leave it by a
  * slip and in no other way.
  */
-final class EscrowDesk {
+final class EscrowCommands {
     /** Escrows that one advance of time refunds; the others wait for the next. */
     static final int REFUNDS_PER_TICK_MAX = 64;
     /**
@@ -38,7 +38,7 @@ final class EscrowDesk {
     private final TransferRule rule;
     private final Escrows escrows;
 
-    EscrowDesk(LedgerState state, TransferRule rule, Escrows escrows) {
+    EscrowCommands(LedgerState state, TransferRule rule, Escrows escrows) {
         this.state = state;
         this.rule = rule;
         this.escrows = escrows;

@@ -20,7 +20,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Equal batches give equal states, replies and digests, on whichever replica and after whichever restart. */
-class ReplicaHostProperties {
+class BatchExecutorProperties {
     private static final List<Identity> REPLICAS = List.of("replica 0", "replica 1", "replica 2", "replica 3").stream()
             .map(ServiceHarness::identity)
             .toList();
@@ -51,9 +51,9 @@ class ReplicaHostProperties {
     @Property(tries = 60)
     void twoHostsAndOneRestoredInMidwayNeverDiffer(@ForAll("batches") List<List<Request>> batches)
             throws MalformedStateException {
-        ReplicaHost one = host();
-        ReplicaHost two = host();
-        ReplicaHost restored = host();
+        BatchExecutor one = host();
+        BatchExecutor two = host();
+        BatchExecutor restored = host();
         for (List<Request> requests : batches) {
             DecidedBatch batch = DecidedBatch.wrapping(
                     one.sequence() + 1, requests.stream().map(Request::envelope).toList());
@@ -78,8 +78,8 @@ class ReplicaHostProperties {
         return told;
     }
 
-    private static ReplicaHost host() {
-        return new ReplicaHost(GENESIS, CHECK, List.of(Register.MOUNT));
+    private static BatchExecutor host() {
+        return new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
     }
 
     @Provide

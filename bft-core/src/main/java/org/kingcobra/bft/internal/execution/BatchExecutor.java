@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Dispatcher;
 import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.HostStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RefusedException;
@@ -57,7 +57,7 @@ import org.kingcobra.bft.state.WorkMeter;
  * One replica without its surroundings: a pure function from decided batches to replies, events and a chain of digests. Equal
  * batches give equal states, replies and digests, byte for byte. One thread at a time.
  */
-public final class ReplicaHost {
+public final class BatchExecutor {
     /** The work of copying and hashing one page of the schema. */
     private static final int DESCRIBE_STEPS = 1 << 11;
 
@@ -71,18 +71,22 @@ public final class ReplicaHost {
     /**
      * @param check {@link EnvelopeCheck}, or {@link CheckedEnvelopes#decided} where the voters have verified each batch
      */
-    public ReplicaHost(Genesis genesis, EnvelopeReader check, List<Mount> mounts) {
-        this(genesis, check, mounts, HostRules.SEQUENTIAL);
+    public BatchExecutor(Genesis genesis, EnvelopeReader check, List<Mount> mounts) {
+        this(genesis, check, mounts, ExecutionLimits.SEQUENTIAL);
     }
 
     /** As the other, for a group that orders by these rules. */
-    public ReplicaHost(Genesis genesis, EnvelopeReader check, List<Mount> mounts, HostRules rules) {
+    public BatchExecutor(Genesis genesis, EnvelopeReader check, List<Mount> mounts, ExecutionLimits rules) {
         this(genesis, check, mounts, rules, Ed25519.fastest());
     }
 
     /** As the other, with another scheme for the endorsements of configurations. */
-    public ReplicaHost(
-            Genesis genesis, EnvelopeReader check, List<Mount> mounts, HostRules rules, SignatureCheck signatures) {
+    public BatchExecutor(
+            Genesis genesis,
+            EnvelopeReader check,
+            List<Mount> mounts,
+            ExecutionLimits rules,
+            SignatureCheck signatures) {
         this(genesis, check, new Release(mounts, /* isPreset= */ true), rules, signatures);
     }
 
@@ -91,15 +95,19 @@ public final class ReplicaHost {
      * (rule 19), so the state depends on the batches alone. The constructors instead put every mount in force from the first
      * batch, in its newest version. They are for hosts that all have the same mounts for life.
      */
-    public static ReplicaHost upgradable(
-            Genesis genesis, EnvelopeReader check, List<Mount> mounts, HostRules rules, SignatureCheck signatures) {
-        return new ReplicaHost(genesis, check, new Release(mounts, /* isPreset= */ false), rules, signatures);
+    public static BatchExecutor upgradable(
+            Genesis genesis,
+            EnvelopeReader check,
+            List<Mount> mounts,
+            ExecutionLimits rules,
+            SignatureCheck signatures) {
+        return new BatchExecutor(genesis, check, new Release(mounts, /* isPreset= */ false), rules, signatures);
     }
 
     private record Release(List<Mount> mounts, boolean isPreset) {}
 
-    private ReplicaHost(
-            Genesis genesis, EnvelopeReader check, Release release, HostRules rules, SignatureCheck signatures) {
+    private BatchExecutor(
+            Genesis genesis, EnvelopeReader check, Release release, ExecutionLimits rules, SignatureCheck signatures) {
         Journal journal = new Journal(rules.pageBytes());
         HostState state = new HostState(genesis, journal, rules);
         HostCommands commands = new HostCommands(signatures, state, rules, this::query);
@@ -114,12 +122,12 @@ public final class ReplicaHost {
     }
 
     /** Names the history in which this host executes, before its first batch. At first it has the id of the group. */
-    public ReplicaHost inHistory(Digest history) {
+    public BatchExecutor inHistory(Digest history) {
         parts.state.convictions.enter(history);
         return this;
     }
 
-    public HostRules rules() {
+    public ExecutionLimits rules() {
         return parts.rules;
     }
 
@@ -330,7 +338,7 @@ public final class ReplicaHost {
         parts.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);
         Reply reply = archive().guard(() -> query(tag, query));
         if (reply.is(
-                HostStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
+                CoreStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
             Optional<Reply> page = parts.services.describe(query);
             page.ifPresent(found -> parts.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX - DESCRIBE_STEPS));
             reply = page.orElse(reply);
@@ -367,11 +375,11 @@ public final class ReplicaHost {
                     ? ((Dispatcher) target).ask(route.request().get())
                     : target.read(query);
             boolean fits = reply.result().size() <= Limits.RESULT_BYTES_MAX;
-            return fits ? reply : Reply.refused(HostStatus.RESULT_TOO_LARGE);
+            return fits ? reply : Reply.refused(CoreStatus.RESULT_TOO_LARGE);
         } catch (Throwable thrown) {
             stopUnlessCommon(thrown);
             if (work.isExhausted()) {
-                return Reply.refused(HostStatus.TOO_MUCH_WORK);
+                return Reply.refused(CoreStatus.TOO_MUCH_WORK);
             }
             if (thrown instanceof RefusedException refusal) {
                 return refusal.reply();
@@ -401,7 +409,7 @@ public final class ReplicaHost {
 
     /** Replicas vote only in the membership of their next sequence, so all voters of a batch answer alike. */
     boolean isReplica(ClientId client) {
-        return configuration().seatOf(client) >= 0;
+        return configuration().replicaIdOf(client) >= 0;
     }
 
     /** The leaf that answers a {@link #isSpent spent} envelope, from memory; changes nothing. */
@@ -522,7 +530,7 @@ public final class ReplicaHost {
      * @param rules of the new group, with the same size of pages
      * @param first the sequence that the state is to have, above this host's
      */
-    public StateImage handOver(Genesis successor, HostRules rules, long first) {
+    public StateImage handOver(Genesis successor, ExecutionLimits rules, long first) {
         parts.journal.work().start(Long.MAX_VALUE);
         HostState next = new HostState(successor, parts.journal, rules);
         next.inherit(parts.state, Limits.operationMax(sequence));
@@ -534,13 +542,13 @@ public final class ReplicaHost {
     }
 
     /** A batch that the two hosts have both executed, and that was another one for each; empty if none is known. */
-    public OptionalLong fork(ReplicaHost other) {
+    public OptionalLong fork(BatchExecutor other) {
         return parts.state.starts.fork(other.parts.state.starts, Math.min(sequence, other.sequence));
     }
 
     /** What a batch is executed with. */
     record Parts(
-            HostRules rules,
+            ExecutionLimits rules,
             EnvelopeReader check,
             Journal journal,
             HostState state,

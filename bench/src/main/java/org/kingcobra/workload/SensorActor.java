@@ -22,7 +22,7 @@ import org.kingcobra.sim.workload.Size;
  * A sensor that signs what it reads, round after round, or whatever it likes; now and then it asks what has come of it. The first
  * owns the channel, and closes rounds that others have not reported for yet.
  */
-final class Gauge extends ServiceUser {
+final class SensorActor extends ServiceUser {
     private static final int OWNER = 0;
     private static final int ONE_IN_ASKS = 8;
     /** By so much a lie is off at most: some overlap what others read, and some do not. */
@@ -34,7 +34,7 @@ final class Gauge extends ServiceUser {
     private boolean waits;
     private long round = 1;
 
-    Gauge(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean lies) {
+    SensorActor(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean lies) {
         super(me, all, size, random);
         this.config = config;
         this.lies = lies;

@@ -29,7 +29,7 @@ import org.kingcobra.mac.ledger.HopKind;
  * A new receipt takes its id from the transaction and stays at least until the deadline. The bounded table of recent
  * transactions only improves answers: safety does not depend on it.
  */
-final class TransactionDesk {
+final class TransactionCommands {
     /** To check a signature. */
     private static final int SIGNATURE_STEPS = 8_192;
 
@@ -57,7 +57,7 @@ final class TransactionDesk {
     /** Agreed time, for queries. */
     private final ServiceCell<Long> timeMicros;
 
-    TransactionDesk(LedgerState state, TransferRule rule, ReceiptBook receipts, Definition service) {
+    TransactionCommands(LedgerState state, TransferRule rule, ReceiptBook receipts, Definition service) {
         this.state = state;
         this.rule = rule;
         this.receipts = receipts;

@@ -37,7 +37,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.MacClient.Outcome;
 import org.kingcobra.mac.MacClient.Settled;
 
-class PurseTest {
+class WalletTest {
     /** A disk that works. */
     private static final class Disk implements ClientMemory {
         private final List<ByteString> entries = new ArrayList<>();
@@ -76,21 +76,21 @@ class PurseTest {
         Client shop = program();
         MacCoin inOne = new MacClient(shop).coins().join().orThrow().get(0);
         MacCoin inTwo = new MacClient(shop).coins().join().orThrow().get(0);
-        Purse.of(shop).take(List.of(inOne.id()), "an order that has no answer yet");
+        Wallet.of(shop).take(List.of(inOne.id()), "an order that has no answer yet");
         assertThrows(IllegalStateException.class, () -> inTwo.move(BOB.id()));
         assertEquals(
                 new CoinId(2),
                 new MacClient(shop).coins().join().orThrow().get(0).id());
-        Purse.of(shop).release(List.of(inOne.id()), "an order that has no answer yet");
+        Wallet.of(shop).release(List.of(inOne.id()), "an order that has no answer yet");
         assertTrue(inOne.move(BOB.id()).join().allDone());
     }
 
     @Test
     void aPaymentThatNeverLeftIsMadeAfterTheRestart() {
         ByteString payment = LedgerCommands.transfer(List.of(spend(1, 0, BOB), spend(2, 0, CAROL)));
-        Purse.open(program(), disk).sign(Ledger.TAG, List.of(new CoinId(1), new CoinId(2)), payment);
+        Wallet.open(program(), disk).sign(Ledger.TAG, List.of(new CoinId(1), new CoinId(2)), payment);
         Client restarted = program();
-        Purse.open(restarted, disk);
+        Wallet.open(restarted, disk);
         MacClient alice = new MacClient(restarted);
         assertEquals(List.of(), alice.coins().join().orThrow());
         Settled settled = alice.settle().join().orThrow().get(0);
@@ -102,7 +102,7 @@ class PurseTest {
     @Test
     void aPaymentThatWasMadeIsNotMadeAgain() {
         Client client = program();
-        Purse.open(client, disk);
+        Wallet.open(client, disk);
         assertTrue(new MacClient(client)
                 .coins()
                 .join()
@@ -112,7 +112,7 @@ class PurseTest {
                 .join()
                 .allDone());
         Client restarted = program();
-        Purse.open(restarted, disk);
+        Wallet.open(restarted, disk);
         MacClient alice = new MacClient(restarted);
         assertEquals(
                 List.of(new Settled(List.of(spend(1, 0, BOB)), List.of(LedgerStatus.ALREADY_TRANSFERRED))),
@@ -125,7 +125,7 @@ class PurseTest {
     @Test
     void aPaymentThatTheLedgerNoLongerKnowsIsNotReportedAsNotPaid() {
         Client client = program();
-        Purse.open(client, disk);
+        Wallet.open(client, disk);
         MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
         assertTrue(coin.move(BOB.id()).join().allDone());
         for (int hop = 1; hop <= TransferRule.LOOKED_BACK_MAX; hop++) {
@@ -138,7 +138,7 @@ class PurseTest {
             assertTrue(reply.isDone(), reply::text);
         }
         Client restarted = program();
-        Purse.open(restarted, disk);
+        Wallet.open(restarted, disk);
         Settled settled = new MacClient(restarted).settle().join().orThrow().get(0);
         assertEquals(List.of(LedgerStatus.HOP_TOO_LONG_AGO), settled.statuses());
         assertEquals(Outcome.NOT_KNOWN, settled.outcome());
@@ -169,7 +169,7 @@ class PurseTest {
     @MethodSource("nothingWasSent")
     void aPaymentThatWasNeverSentIsNotMadeLater(RuntimeException reason) {
         DirectClient client = program();
-        Purse.open(client, disk);
+        Wallet.open(client, disk);
         MacClient alice = new MacClient(client);
         List<MacCoin> coins = alice.coins().join().orThrow();
         client.refusal = Optional.of(reason);
@@ -179,7 +179,7 @@ class PurseTest {
         assertTrue(coins.get(1).move(CAROL.id()).join().allDone());
         assertEquals(List.of(), alice.settle().join().orThrow());
         Client restarted = program();
-        Purse.open(restarted, disk);
+        Wallet.open(restarted, disk);
         new MacClient(restarted).settle().join().orThrow();
         assertEquals(100, cast.ledger().balance(BOB.id()));
         assertEquals(10, cast.ledger().balance(ALICE.id()));
@@ -208,7 +208,7 @@ class PurseTest {
     @MethodSource("theOutcomeIsOpen")
     void aPaymentWhoseOutcomeIsOpenStaysUntilItIsSettled(RuntimeException reason) {
         DirectClient client = program();
-        Purse.open(client, disk);
+        Wallet.open(client, disk);
         MacClient alice = new MacClient(client);
         MacCoin coin = alice.coins().join().orThrow().get(0);
         client.loss = Optional.of(reason);
@@ -218,7 +218,7 @@ class PurseTest {
         client.refusal = Optional.of(new NotSentException("no room")); // it may have been sent before
         assertThrows(NotSentException.class, alice::settle);
         Client restarted = program();
-        Purse.open(restarted, disk);
+        Wallet.open(restarted, disk);
         assertEquals(
                 Outcome.PAID,
                 new MacClient(restarted).settle().join().orThrow().get(0).outcome());
@@ -242,7 +242,7 @@ class PurseTest {
     @Test
     void aPaymentThatCannotBeTakenBackIsNotReportedAsNeverSent() {
         DirectClient client = program();
-        Purse.open(client, disk);
+        Wallet.open(client, disk);
         MacClient alice = new MacClient(client);
         MacCoin coin = alice.coins().join().orThrow().get(0);
         disk.entriesMax = 1;
@@ -256,14 +256,14 @@ class PurseTest {
     void aPaymentOutlivesACrashInAFolder(@TempDir Path folder) throws IOException {
         DirectClient client = program();
         try (ClientFolder memory = ClientFolder.in(folder)) {
-            Purse.open(client, memory);
+            Wallet.open(client, memory);
             MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
             client.loss = Optional.of(new GroupClosedException());
             assertThrows(CompletionException.class, coin.move(BOB.id())::join);
         }
         Client restarted = program();
         try (ClientFolder memory = ClientFolder.in(folder)) {
-            Purse.open(restarted, memory);
+            Wallet.open(restarted, memory);
             assertEquals(
                     Outcome.PAID,
                     new MacClient(restarted).settle().join().orThrow().get(0).outcome());
@@ -277,7 +277,7 @@ class PurseTest {
         DirectClient client = program();
         client.groupId = Digest.of(ByteString.copyFromUtf8("the group before"));
         try (ClientFolder memory = ClientFolder.in(folder)) {
-            Purse.open(client, memory).sign(Ledger.TAG, List.of(new CoinId(1)), payBob());
+            Wallet.open(client, memory).sign(Ledger.TAG, List.of(new CoinId(1)), payBob());
         }
         Client restarted = program();
         try (ClientFolder memory = ClientFolder.in(folder)) {
@@ -285,7 +285,7 @@ class PurseTest {
             assertEquals(List.of(), new MacClient(restarted).settle().join().orThrow());
             DirectClient again = program();
             again.groupId = client.groupId;
-            assertEquals(1, Purse.open(again, memory).unanswered(Ledger.TAG).size());
+            assertEquals(1, Wallet.open(again, memory).unanswered(Ledger.TAG).size());
         }
         assertEquals(100, cast.ledger().balance(BOB.id()));
     }
@@ -293,7 +293,7 @@ class PurseTest {
     /** Carol would be told that she has not paid, and Alice's payment would be forgotten. */
     @Test
     void aMemoryOfAnotherClientIsRefused() {
-        Purse.open(program(), disk).sign(Ledger.TAG, List.of(new CoinId(1)), payBob());
+        Wallet.open(program(), disk).sign(Ledger.TAG, List.of(new CoinId(1)), payBob());
         assertRefused(new DirectClient(cast.harness, CAROL), disk);
     }
 
@@ -301,7 +301,7 @@ class PurseTest {
     @Test
     void aMemoryWithoutPaymentsBelongsToItsGroupToo() {
         DirectClient client = program();
-        Purse.open(client, disk);
+        Wallet.open(client, disk);
         MacCoin coin = new MacClient(client).coins().join().orThrow().get(0);
         client.refusal = Optional.of(new NotSentException("no room"));
         assertThrows(NotSentException.class, () -> coin.move(BOB.id()));
@@ -309,7 +309,7 @@ class PurseTest {
         DirectClient other = program();
         other.groupId = Digest.ZERO;
         assertRefused(other, disk);
-        assertEquals(0, Purse.open(program(), disk).unanswered(Ledger.TAG).size());
+        assertEquals(0, Wallet.open(program(), disk).unanswered(Ledger.TAG).size());
     }
 
     private static ByteString payBob() {
@@ -317,13 +317,13 @@ class PurseTest {
     }
 
     private static void assertRefused(Client client, ClientMemory memory) {
-        RuntimeException refusal = assertThrows(IllegalStateException.class, () -> Purse.open(client, memory));
+        RuntimeException refusal = assertThrows(IllegalStateException.class, () -> Wallet.open(client, memory));
         assertTrue(refusal.toString().contains("open the purse with another folder"), refusal::toString);
     }
 
     @Test
     void whatWasAnsweredIsForgottenInTime() {
-        Purse purse = Purse.open(program(), disk);
+        Wallet purse = Wallet.open(program(), disk);
         purse.sign(Ledger.TAG, List.of(new CoinId(9)), LedgerCommands.transfer(List.of(spend(9, 0, BOB))));
         ByteString payment = LedgerCommands.transfer(List.of(spend(1, 0, BOB)));
         for (int i = 0; i < 30_000; i++) {
@@ -332,13 +332,13 @@ class PurseTest {
         long bytes = disk.entries.stream().mapToLong(ByteString::size).sum();
         assertTrue(bytes < 2 << 20, () -> bytes + " bytes");
         Client restarted = program();
-        assertEquals(2, Purse.open(restarted, disk).unanswered(Ledger.TAG).size());
+        assertEquals(2, Wallet.open(restarted, disk).unanswered(Ledger.TAG).size());
     }
 
     @Test
     void aPurseIsOpenedBeforeItIsUsed() {
         Client client = program();
-        Purse.of(client);
-        assertThrows(IllegalStateException.class, () -> Purse.open(client, disk));
+        Wallet.of(client);
+        assertThrows(IllegalStateException.class, () -> Wallet.open(client, disk));
     }
 }

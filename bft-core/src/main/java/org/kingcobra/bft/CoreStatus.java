@@ -1,7 +1,7 @@
 package org.kingcobra.bft;
 
 /** What the replica host itself answers, in descending precedence. */
-public enum HostStatus implements Status {
+public enum CoreStatus implements Status {
     DONE(0),
     /**
      * Whether the operation was executed is forgotten: its number is below the floor that its client raised, or the client was silent for so
@@ -69,7 +69,7 @@ public enum HostStatus implements Status {
 
     private final int code;
 
-    HostStatus(int code) {
+    CoreStatus(int code) {
         this.code = code;
     }
 

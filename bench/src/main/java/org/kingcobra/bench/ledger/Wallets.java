@@ -16,7 +16,7 @@ import org.kingcobra.mac.Ledger;
  * A few people who hand each other coins. A coin is drawn at random from its holder's purse and goes to a random
  * receiver. It can move again when the ledger has answered, signed by its new holder.
  */
-public final class Purses {
+public final class Wallets {
     private static final int SEED = 1_007;
     private static final int PEOPLE = RandomTransfers.PEOPLE;
 
@@ -24,7 +24,7 @@ public final class Purses {
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final RandomTransfers source;
 
-    public Purses(Function<Identity, Client> connect, int coins) {
+    public Wallets(Function<Identity, Client> connect, int coins) {
         this.holders = new Holders(connect, PEOPLE, coins);
         this.source = new RandomTransfers(coins);
     }
