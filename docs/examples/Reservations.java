@@ -41,7 +41,7 @@ public record Reservations(ReplicatedMap<String, Long> until) implements Service
             System.out.println(bob.execute("attic").is(Refusal.ROOM_TAKEN)); // prints: true
             System.out.println(bob.read("attic").text()); // prints: free from hour 10
             clock.addAndGet(HOUR_MICROS);
-            group.tellTime();
+            group.syncClocks();
             System.out.println(bob.execute("attic").text()); // prints: attic is yours
         }
     }

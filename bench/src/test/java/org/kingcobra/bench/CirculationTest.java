@@ -49,8 +49,8 @@ class CirculationTest {
             try (ReplicaGroup group = Replicas.embedded(1, Holders.ledger())) {
                 send(new Circulation(group, PEOPLE, COINS, transfers), COMMANDS * 40 / transfers, 3);
                 assertEquals(List.of(), failures);
-                assertEquals(List.of(), group.look(0, Ledger.class, Ledger::audit));
-                assertEquals(COINS, group.look(0, Ledger.class, Ledger::supply).held());
+                assertEquals(List.of(), group.inspect(0, Ledger.class, Ledger::audit));
+                assertEquals(COINS, group.inspect(0, Ledger.class, Ledger::supply).held());
                 assertEquals(COMMANDS * 40L, moves(group));
                 assertEquals(PEOPLE, owners(group).stream().distinct().count());
             }
@@ -84,14 +84,14 @@ class CirculationTest {
 
     /** Hops but for those by which coins were minted. */
     private static long moves(ReplicaGroup group) {
-        Trail trail = group.look(0, Ledger.class, ledger -> ledger.trail(new CoinId(1)))
+        Trail trail = group.inspect(0, Ledger.class, ledger -> ledger.trail(new CoinId(1)))
                 .orElseThrow();
         return trail.steps().get(0).hop().count() - COINS;
     }
 
     private static List<Optional<ClientId>> owners(ReplicaGroup group) {
         return LongStream.rangeClosed(1, COINS)
-                .mapToObj(coin -> group.look(0, Ledger.class, ledger -> ledger.owner(new CoinId(coin))))
+                .mapToObj(coin -> group.inspect(0, Ledger.class, ledger -> ledger.owner(new CoinId(coin))))
                 .toList();
     }
 }

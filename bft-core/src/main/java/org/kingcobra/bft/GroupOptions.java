@@ -119,7 +119,7 @@ public record GroupOptions(
                 engine, newSettings, clock, clockPeriodMillis, client, nonce, replicas, folder, authority, standbys);
     }
 
-    /** Replicas read this clock, and report it only when {@link org.kingcobra.bft.ReplicaGroup#tellTime()} asks. */
+    /** Replicas read this clock, and report it only when {@link org.kingcobra.bft.ReplicaGroup#syncClocks()} asks. */
     public GroupOptions withManualClock(LongSupplier newClock) {
         return new GroupOptions(engine, settings, newClock, 0, client, nonce, replicas, folder, authority, standbys);
     }

@@ -42,7 +42,7 @@ public interface ReplicaGroup extends AutoCloseable {
     ReplicaMetrics metrics(int replica);
 
     /** Looks at a service of one replica between two batches; the view must neither change nor keep it. */
-    <S extends Service, R> R look(int replica, Class<S> type, Function<S, R> view);
+    <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
     /** The state of one replica, page by page. Of its archive files it holds only the roots. */
     StateImage snapshot(int replica);
@@ -61,7 +61,7 @@ public interface ReplicaGroup extends AutoCloseable {
      *     GroupOptions.EngineSettings#withConfirmedEpochMicros consent}
      * @throws java.util.concurrent.CancellationException if the thread is interrupted
      */
-    void tellTime();
+    void syncClocks();
 
     /** Stops one replica abruptly, in mid-batch: as if its machine had failed. */
     void crash(int replica);

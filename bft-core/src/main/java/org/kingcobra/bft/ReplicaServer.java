@@ -27,7 +27,7 @@ public interface ReplicaServer extends AutoCloseable {
      *
      * @throws IllegalStateException if the replica has an empty folder and still waits for its peers
      */
-    <S extends Service, R> R look(Class<S> type, Function<S, R> view);
+    <S extends Service, R> R inspect(Class<S> type, Function<S, R> view);
 
     /** Its state between two batches, as {@link ReplicaGroup#snapshot} gives it. */
     StateImage snapshot();

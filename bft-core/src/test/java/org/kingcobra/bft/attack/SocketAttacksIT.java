@@ -103,7 +103,7 @@ class SocketAttacksIT {
         IntStream.rangeClosed(0, AttackedGroup.CLIENT)
                 .forEach(from -> group.proxy.inject(from, 2, LinkFault.PARTITION));
         group.work("unheard");
-        assertFalse(group.replica(2).look(Chronicle.class, Chronicle::lines).contains("unheard"));
+        assertFalse(group.replica(2).inspect(Chronicle.class, Chronicle::lines).contains("unheard"));
     }
 
     @Test

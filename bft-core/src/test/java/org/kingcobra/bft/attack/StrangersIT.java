@@ -110,7 +110,7 @@ class StrangersIT {
         assertBannedFor(listed(), envelope(SocketAttacks.impostor(victim.id())));
         assertTrue(isAccepted(victim, Lane.CLIENT_LANE));
         admin.execute(Chronicle.TAG, Chronicle.time()).orThrow();
-        assertEquals(List.of(), replica.look(Chronicle.class, Chronicle::lines));
+        assertEquals(List.of(), replica.inspect(Chronicle.class, Chronicle::lines));
     }
 
     private void assertBannedFor(Identity key, ByteString envelope) throws Exception {

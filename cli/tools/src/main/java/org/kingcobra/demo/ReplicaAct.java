@@ -41,7 +41,7 @@ final class ReplicaAct {
         group.crash(tampered);
         group.restart(tampered, withShop(services, /* isTampered= */ true));
         Venue.await(() -> {
-            group.tellTime();
+            group.syncClocks();
             return group.status(tampered).ready();
         });
         Venue.await(() -> {

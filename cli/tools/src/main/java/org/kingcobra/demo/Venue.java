@@ -48,9 +48,9 @@ record Venue(
                 group::client,
                 now -> {
                     micros.set(now);
-                    group.tellTime();
+                    group.syncClocks();
                 },
-                () -> group.look(0, Ledger.class, Ledger::audit));
+                () -> group.inspect(0, Ledger.class, Ledger::audit));
     }
 
     static Venue inThisThread(Mount... mounts) {

@@ -212,18 +212,18 @@ final class BatchExecution {
             return new Transition(reply, List.of());
         }
         check(now > command.agreedTimeMicros(), "agreed time went from %s to %s", command.agreedTimeMicros(), now);
-        return tellTime(at(now, command), reply);
+        return syncClocks(at(now, command), reply);
     }
 
     /**
      * Tells every service that agreed time advanced. What a service does with it stands or falls by itself: one that fails
      * keeps neither the clock nor the others from going on.
      */
-    private Transition tellTime(Ordered command, Reply reading) {
+    private Transition syncClocks(Ordered command, Reply reading) {
         Reply reply = reading;
         List<CommandContext.Publication> publications = new ArrayList<>();
         for (int position = 0; position < parts.services().count(); position++) {
-            Transition told = tellTime(command, position);
+            Transition told = syncClocks(command, position);
             publications.addAll(told.publications());
             if (told.reply().is(CoreStatus.SERVICE_FAILED)) {
                 reply = Reply.ended(CoreStatus.SERVICE_FAILED, told.reply().result());
@@ -232,10 +232,10 @@ final class BatchExecution {
         return new Transition(reply, publications);
     }
 
-    private Transition tellTime(Ordered command, int position) {
+    private Transition syncClocks(Ordered command, int position) {
         CommandContext context = new CommandContext(parts, command);
         return guarded(parts.services().name(position), context, () -> {
-            Reply reply = context.tellTime(position);
+            Reply reply = context.syncClocks(position);
             if (!reply.effective()) {
                 throw new IllegalStateException("a service refused what follows from the time: " + reply);
             }

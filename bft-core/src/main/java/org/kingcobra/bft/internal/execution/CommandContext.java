@@ -106,7 +106,7 @@ final class CommandContext {
     }
 
     /** Reports to the service at a position that agreed time advanced. */
-    Reply tellTime(int position) {
+    Reply syncClocks(int position) {
         try {
             enter(position).onTime(command, new View(position));
             return heardAbove(Reply.DONE);

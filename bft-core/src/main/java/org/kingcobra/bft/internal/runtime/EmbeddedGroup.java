@@ -232,7 +232,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     }
 
     @Override
-    public <S extends Service, R> R look(int replica, Class<S> type, Function<S, R> view) {
+    public <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view) {
         return replicas.get(replica).look(host -> view.apply(host.service(type)));
     }
 
@@ -247,7 +247,7 @@ final class EmbeddedGroup implements ReplicaGroup, GroupAccess {
     }
 
     @Override
-    public void tellTime() {
+    public void syncClocks() {
         if (stops.isGroupStopped()) {
             throw stops.reason();
         }

@@ -475,7 +475,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     }
 
     @Override
-    public <S extends Service, R> R look(Class<S> type, Function<S, R> view) {
+    public <S extends Service, R> R inspect(Class<S> type, Function<S, R> view) {
         return replica.look(host -> view.apply(host.service(type)));
     }
 

@@ -97,18 +97,18 @@ class ClockJumpTest {
             long limit = START_MICROS + EngineSettings.CLOCK_JUMP_DAYS_MAX * DAY_MICROS;
             clock.set(limit + 1);
             String refusal = String.valueOf(
-                    assertThrows(IllegalStateException.class, group::tellTime).getMessage());
+                    assertThrows(IllegalStateException.class, group::syncClocks).getMessage());
             assertTrue(refusal.contains("2001-09-30") && refusal.contains("--confirm-date"), refusal);
             assertEquals(START_MICROS, agreedMicros(group));
             awaitMetrics(group, Health.CLOCK_AHEAD, 21);
 
             clock.set(limit);
-            group.tellTime();
+            group.syncClocks();
             assertEquals(limit, agreedMicros(group));
             awaitMetrics(group, Health.READY, 0);
 
             clock.set(START_MICROS);
-            group.tellTime();
+            group.syncClocks();
             assertEquals(limit, agreedMicros(group));
             awaitMetrics(group, Health.READY, -21);
         }

@@ -97,7 +97,7 @@ final class ContractGroup implements AutoCloseable {
 
     /** What one replica wrote down. */
     List<String> lines(int replica) {
-        return group.look(replica, Chronicle.class, Chronicle::lines);
+        return group.inspect(replica, Chronicle.class, Chronicle::lines);
     }
 
     ByteString envelope(Identity who, long number, ByteString payload) {

@@ -145,7 +145,7 @@ final class LoopbackGroup implements AutoCloseable {
 
     /** The chronicle of a replica that has caught up with a client's last answer. */
     List<String> lines(int replicaId, long count) {
-        await(() -> server(replicaId).look(Chronicle.class, Chronicle::lines).size() >= count);
-        return server(replicaId).look(Chronicle.class, Chronicle::lines);
+        await(() -> server(replicaId).inspect(Chronicle.class, Chronicle::lines).size() >= count);
+        return server(replicaId).inspect(Chronicle.class, Chronicle::lines);
     }
 }

@@ -87,7 +87,7 @@ class OverloadedGroupTest {
                 Client client = contract.client()) {
             ByteString junk = ByteString.copyFrom(new byte[1 << 19]);
             long copies = HeapShares.ofThisMachine(1).verified() / junk.size();
-            contract.group.look(0, Chronicle.class, whileTheReplicaWaits -> {
+            contract.group.inspect(0, Chronicle.class, whileTheReplicaWaits -> {
                 Awaitility.await().atMost(ContractGroup.PATIENCE).until(() -> {
                     LongStream.rangeClosed(0, copies).forEach(copy -> contract.submitToAll(junk));
                     var unused = client.submit(Chronicle.TAG, junk);

@@ -63,7 +63,7 @@ class RemoteClientIT {
     }
 
     private List<String> lines(int replica, String prefix) {
-        return group.server(replica).look(Chronicle.class, Chronicle::lines).stream()
+        return group.server(replica).inspect(Chronicle.class, Chronicle::lines).stream()
                 .filter(line -> line.startsWith(prefix))
                 .toList();
     }

@@ -167,7 +167,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
                     GroupStoppedException.class, () -> client.execute(Chronicle.TAG, Chronicle.line("never")));
             assertTrue(String.valueOf(told.getMessage()).contains("replica 0: the program has crashed it"));
             assertThrows(GroupStoppedException.class, () -> contract.client().execute(Chronicle.TAG, Chronicle.time()));
-            assertThrows(GroupStoppedException.class, contract.group::tellTime);
+            assertThrows(GroupStoppedException.class, contract.group::syncClocks);
             Awaitility.await()
                     .atMost(ContractGroup.PATIENCE)
                     .until(() -> stops.size() == contract.group.guarantees().crashes() + 1);
@@ -295,7 +295,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     void aSnapshotRestoredIntoAFreshHostHasEqualRootsAndChainHead() throws Exception {
         try (ContractGroup contract = start()) {
             ContractGroup.awaitAll(load(contract, 2));
-            contract.group.tellTime();
+            contract.group.syncClocks();
             ReplicaStatus status = contract.settled().get(0);
             for (int replica : contract.running()) {
                 BatchExecutor fresh = freshHost(contract);
@@ -376,7 +376,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             }
             assertEquals("1000000", agreedTime(client));
             contract.clockMicros.set(2_000_000);
-            contract.group.tellTime();
+            contract.group.syncClocks();
             assertEquals("2000000", agreedTime(client));
         }
     }
